@@ -16,7 +16,7 @@ use axum::{
     Json,
     body::Bytes,
     extract::State,
-    http::{HeaderMap, header},
+    http::{HeaderMap, Version, header},
     response::{IntoResponse, Response},
 };
 use hongyan_core::{
@@ -40,11 +40,12 @@ const MAX_USERS: usize = 200;
 pub async fn mode(
     State(edge): State<Arc<Edge>>,
     ClientAddress(address): ClientAddress,
+    version: Version,
     headers: HeaderMap,
 ) -> Response {
     let providers = edge.features.sign_in.providers();
-    if check(&edge, address, &headers).is_err() {
-        let proxy = edge.config.dev_login_on() && is_forwarded(&headers);
+    if check(&edge, address, version, &headers).is_err() {
+        let proxy = edge.config.dev_login_on() && is_forwarded(version, &headers);
         return Json(json!({ "dev_login": false, "proxy": proxy, "providers": providers })).into_response();
     }
     let app = first_app(&edge).map_or_default(|(key, _)| key.to_string());
@@ -60,10 +61,11 @@ struct Login {
 pub async fn login(
     State(edge): State<Arc<Edge>>,
     ClientAddress(address): ClientAddress,
+    version: Version,
     headers: HeaderMap,
     body: Bytes,
 ) -> Result<Response, ClientError> {
-    check(&edge, address, &headers)?;
+    check(&edge, address, version, &headers)?;
     let Login { name } = serde_json::from_slice(&body)
         .map_err(|_| ClientError::new(Code::BadFrame, "the body must be {\"name\":\"…\"}"))?;
     let name = name.trim();
@@ -91,9 +93,10 @@ pub async fn login(
 pub async fn users(
     State(edge): State<Arc<Edge>>,
     ClientAddress(address): ClientAddress,
+    version: Version,
     headers: HeaderMap,
 ) -> Result<Response, ClientError> {
-    check(&edge, address, &headers)?;
+    check(&edge, address, version, &headers)?;
     let Some((app, _)) = first_app(&edge) else { return Ok(Json(json!({ "users": [] })).into_response()) };
 
     let profiles = edge.hub.read(move |view| {
@@ -118,14 +121,14 @@ pub async fn users(
 }
 
 /// Checks that the login is enabled and that the request comes from the node's own page.
-fn check(edge: &Edge, address: IpAddr, headers: &HeaderMap) -> Result<(), ClientError> {
+fn check(edge: &Edge, address: IpAddr, version: Version, headers: &HeaderMap) -> Result<(), ClientError> {
     let disabled =
         || ClientError::new(Code::NotFound, "the login by name is disabled; open the page with a token");
     if !edge.config.dev_login_on() {
         return Err(disabled());
     }
 
-    if is_forwarded(headers) {
+    if is_forwarded(version, headers) {
         static WARN: Once = Once::new();
         WARN.call_once(|| {
             tracing::warn!(
@@ -142,16 +145,17 @@ fn check(edge: &Edge, address: IpAddr, headers: &HeaderMap) -> Result<(), Client
     if is_own_page(address, headers) { Ok(()) } else { Err(disabled()) }
 }
 
-/// Whether a reverse proxy has forwarded the request. By default, nginx adds no header that names the client,
-/// but always sends `Connection: close`, which browsers never send.
-fn is_forwarded(headers: &HeaderMap) -> bool {
+/// Whether a reverse proxy has forwarded the request. By default, nginx adds no header that names the client.
+/// But it never passes on `Connection: keep-alive`, which every browser sends with HTTP/1.1.
+fn is_forwarded(version: Version, headers: &HeaderMap) -> bool {
     const PROXY_HEADERS: [&str; 6] =
         ["forwarded", "via", "x-real-ip", "x-client-ip", "cf-connecting-ip", "true-client-ip"];
     let is_proxy_header = |name: &str| name.starts_with("x-forwarded") || PROXY_HEADERS.contains(&name);
-    headers.keys().any(|name| is_proxy_header(name.as_str()))
-        || headers
-            .get(header::CONNECTION)
-            .is_some_and(|value| !value.as_bytes().eq_ignore_ascii_case(b"keep-alive"))
+    let has_proxy_header = headers.keys().any(|name| is_proxy_header(name.as_str()));
+
+    let connection = headers.get(header::CONNECTION);
+    let is_kept_alive = connection.is_some_and(|value| value.as_bytes().eq_ignore_ascii_case(b"keep-alive"));
+    has_proxy_header || version < Version::HTTP_2 && !is_kept_alive
 }
 
 /// The key and the secret of the app for logins by name: the first enabled one, by key.
@@ -183,18 +187,24 @@ mod tests {
 
     #[test]
     fn forwarded_requests_are_recognised() {
+        let browser = ("connection", "Keep-Alive");
+        let is_forwarded_with = |pairs: &[_]| is_forwarded(Version::HTTP_11, &headers(pairs));
+        assert!(!is_forwarded_with(&[browser]));
+        assert!(!is_forwarded(Version::HTTP_2, &headers(&[])));
+
         for proxy in [
             ("forwarded", "for=192.0.2.1"),
             ("x-forwarded-proto", "https"),
             ("via", "1.1 proxy"),
             ("x-real-ip", "192.0.2.1"),
-            ("connection", "close"),
-            ("connection", "upgrade"),
         ] {
-            assert!(is_forwarded(&headers(&[("host", "localhost"), proxy])), "{proxy:?}");
+            assert!(is_forwarded_with(&[browser, proxy]), "{proxy:?}");
+            assert!(is_forwarded(Version::HTTP_2, &headers(&[proxy])), "{proxy:?}");
         }
-        assert!(!is_forwarded(&headers(&[("host", "localhost"), ("connection", "Keep-Alive")])));
-        assert!(!is_forwarded(&headers(&[("host", "localhost")])));
+        for connection in ["close", "upgrade"] {
+            assert!(is_forwarded_with(&[("connection", connection)]), "{connection}");
+        }
+        assert!(is_forwarded_with(&[]), "nginx since 1.29.7");
     }
 
     #[test]
