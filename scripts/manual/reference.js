@@ -12,7 +12,7 @@ import { NodeProcess, binary } from '../../tests/support/node-process.js';
 import { commandsReference } from './reference/commands.js';
 import { metricsReference } from './reference/metrics.js';
 import { serverApiReference } from './reference/server-api.js';
-import { withSettings } from './reference/settings.js';
+import { keysByPage, withSettings } from './reference/settings.js';
 import { textsReference } from './reference/texts.js';
 
 const MARKER = '<!-- `scripts/manual.sh reference` writes the rest of this page from the program. -->';
@@ -52,14 +52,16 @@ function withRest(page, markdown) {
 }
 
 const { docs, metrics } = await askNode();
+const keys = keysByPage(binary);
 
 /** @type {Record<string, (old: string) => string>} */
 const updates = {
   'docs/commands.md': (old) => withRest(old, commandsReference(binary)),
-  'docs/configuration.md': (old) => withSettings(old, binary),
+  'docs/configuration.md': (old) => withSettings(old, keys.decisions),
   'docs/metrics.md': (old) => withRest(old, metricsReference(metrics)),
   'docs/server-api-reference.md': (old) => withRest(old, serverApiReference(docs)),
   'docs/texts-reference.md': (old) => withRest(old, textsReference()),
+  'docs/tuning.md': (old) => withSettings(old, keys.tuning),
 };
 
 for (const [page, update] of Object.entries(updates)) {

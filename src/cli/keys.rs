@@ -18,5 +18,6 @@ fn describe(key: &Key) -> Value {
         "default": key.default_text(),
         "allowed": key.kind.allowed(),
         "meaning": key.meaning,
+        "is_tuning": key.is_tuning,
     })
 }

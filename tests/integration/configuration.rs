@@ -31,8 +31,10 @@ fn the_app_in_a_comment_of_the_example_is_valid() {
 
 #[test]
 fn the_documentation_contains_every_key() {
-    let text = read("docs/configuration.md");
+    let settings = read("docs/configuration.md");
+    let tuning = read("docs/tuning.md");
     for key in KEYS {
+        let text = if key.is_tuning { &tuning } else { &settings };
         let row = format!(
             "| `{}` | `{}` | `{}` | {} | ",
             key.name,
@@ -42,7 +44,7 @@ fn the_documentation_contains_every_key() {
         );
         assert!(text.lines().any(|line| line.starts_with(&row)), "no row that starts with\n{row}");
     }
-    let rows = text.lines().filter(|line| line.contains("` | `HONGYAN_")).count();
+    let rows = settings.lines().chain(tuning.lines()).filter(|line| line.contains("` | `HONGYAN_")).count();
     assert_eq!(rows, KEYS.len(), "the documentation contains an unknown key");
 }
 

@@ -25,6 +25,8 @@ pub struct Key {
     pub kind: Kind,
     /// What it does, in Markdown and without a final full stop. Links begin at `docs/`.
     pub meaning: &'static str,
+    /// Whether its default suits almost every installation. The manual lists such keys on a separate page.
+    pub is_tuning: bool,
 }
 
 /// The type and range of a value.

@@ -3,7 +3,7 @@
 //! Arguments override environment variables, which override the configuration file. All problems are reported
 //! together, with the key, the value, its source and the allowed values. Secrets are never reported.
 //!
-//! `docs/configuration.md` documents all keys for operators.
+//! `docs/configuration.md` and `docs/tuning.md` document all keys for operators.
 
 pub mod app_settings;
 mod apps;

@@ -1,5 +1,5 @@
-//! Each key with its allowed values and its meaning. `docs/configuration.md` and `config/local.toml` are
-//! generated from this table.
+//! Each key with its allowed values and its meaning. `docs/configuration.md`, `docs/tuning.md` and
+//! `config/local.toml` are generated from this table.
 
 use super::{Key, Kind};
 use std::ops::RangeInclusive;
@@ -7,7 +7,11 @@ use std::ops::RangeInclusive;
 const DAYS: RangeInclusive<i64> = 0..=36_500;
 
 const fn key(name: &'static str, kind: Kind, meaning: &'static str) -> Key {
-    Key { name, kind, meaning }
+    Key { name, kind, meaning, is_tuning: false }
+}
+
+const fn tuning(name: &'static str, kind: Kind, meaning: &'static str) -> Key {
+    Key { name, kind, meaning, is_tuning: true }
 }
 
 /// All keys except `apps`, in the order of the documentation.
@@ -77,32 +81,32 @@ pub static KEYS: &[Key] = &[
     key("mesh.public_url", Kind::Url,
         "URL at which clients reach this node, also without a cluster. Links begin with it; if it is \
          empty, with the URL of the request. All nodes include it in the list of nodes that clients get"),
-    key("mesh.congestion_control", Kind::Choice(&["bbr", "cubic"]),
+    tuning("mesh.congestion_control", Kind::Choice(&["bbr", "cubic"]),
         "How this node adapts its rate to a link. `bbr` stays fast on long links that lose packets. \
          `cubic` slows down after each loss, and leaves more of a full line to other traffic \
          ([figures](decisions/congestion-control.md)). Nodes can differ"),
-    key("mesh.redundancy", Kind::Bool,
+    tuning("mesh.redundancy", Kind::Bool,
         "Whether links that lose packets but are not full carry copies of new messages, which hides the \
          loss. `false` turns it off for all links of this node"),
 
     key("limits.content", Kind::Integer(1_024..=1_048_576, "bytes"),
         "Largest content of a message"),
-    key("limits.frame", Kind::Integer(4_096..=16_777_216, "bytes"),
+    tuning("limits.frame", Kind::Integer(4_096..=16_777_216, "bytes"),
         "Largest transport message of a client. At least 1024 more than `limits.content`"),
-    key("limits.window", Kind::Integer(1..=1_024, "entries"),
+    tuning("limits.window", Kind::Integer(1..=1_024, "entries"),
         "Unacknowledged entries per session. A `hello` can request another number"),
     key("limits.sends_per_second", Kind::Integer(0..=100_000, "messages a second"),
         "Average rate of messages per user, over all sessions. Further messages are refused as \
          `rate_limited`. 0: no limit"),
-    key("limits.sends_burst", Kind::Integer(1..=1_000_000, "messages"),
+    tuning("limits.sends_burst", Kind::Integer(1..=1_000_000, "messages"),
         "Largest number of messages that a user can send at once after a pause"),
-    key("limits.bytes_per_second", Kind::Integer(0..=1_073_741_824, "bytes a second"),
+    tuning("limits.bytes_per_second", Kind::Integer(0..=1_073_741_824, "bytes a second"),
         "Average rate of data that a user can send or write to disk. After a pause, eight times as much is \
          accepted at once. Beyond it, the node reads more slowly from the user's connections. 0: no limit"),
-    key("limits.read_time", Kind::Integer(0..=1_000, "milliseconds a second"),
+    tuning("limits.read_time", Kind::Integer(0..=1_000, "milliseconds a second"),
         "Average time that a user's reads, such as history and searches, can take on the server. Further \
          ones wait. 0: no limit"),
-    key("limits.frames_per_second", Kind::Integer(0..=1_000_000, "frames a second"),
+    tuning("limits.frames_per_second", Kind::Integer(0..=1_000_000, "frames a second"),
         "Average rate of frames per user, except acks of new entries. A session that exceeds it for too \
          long is ended. 0: no limit"),
     key("limits.sessions_per_user", Kind::Integer(1..=1_000, "sessions"),
@@ -115,29 +119,29 @@ pub static KEYS: &[Key] = &[
     key("limits.connections_per_address", Kind::Integer(0..=1_000_000, "connections"),
         "Concurrent client connections per network address. An IPv6 /64 network counts as one address. 0: \
          no limit. With HTTP/2, each further concurrent request counts as a connection"),
-    key("limits.incoming", Kind::Integer(16_777_216..=1_073_741_824, "bytes"),
+    tuning("limits.incoming", Kind::Integer(16_777_216..=1_073_741_824, "bytes"),
         "Memory for large requests that have not arrived completely. An address can use a quarter of it. \
          At least four times `limits.frame`"),
-    key("limits.outgoing", Kind::Integer(16_777_216..=17_179_869_184, "bytes"),
+    tuning("limits.outgoing", Kind::Integer(16_777_216..=17_179_869_184, "bytes"),
         "Memory for data that waits for slow clients. Beyond it, sessions with more than 64 KiB are ended. \
          Their clients connect again and continue. The conversion of voice messages can use the same \
          amount again"),
-    key("limits.queue", Kind::Integer(64..=1_048_576, "inputs"),
+    tuning("limits.queue", Kind::Integer(64..=1_048_576, "inputs"),
         "Requests that wait for processing. While the queue is full, the node reads no more from clients"),
-    key("limits.outbox", Kind::Integer(65_536..=67_108_864, "bytes"),
+    tuning("limits.outbox", Kind::Integer(65_536..=67_108_864, "bytes"),
         "Size of unacknowledged data per session. At least `limits.frame`"),
-    key("limits.pending", Kind::Integer(1_048_576..=1_073_741_824, "bytes"),
+    tuning("limits.pending", Kind::Integer(1_048_576..=1_073_741_824, "bytes"),
         "Total size of accepted messages that wait for the disk. Further ones are refused as `busy`"),
 
-    key("sessions.hello_timeout", Kind::Duration(1..=300, "seconds"),
+    tuning("sessions.hello_timeout", Kind::Duration(1..=300, "seconds"),
         "Time for a new connection to send `hello`"),
-    key("sessions.idle_timeout", Kind::Duration(1..=3_600, "seconds"),
+    tuning("sessions.idle_timeout", Kind::Duration(1..=3_600, "seconds"),
         "A session ends if nothing is received for this time. Must be longer than `sessions.ping_interval`"),
-    key("sessions.ping_interval", Kind::Duration(1..=3_600, "seconds"),
+    tuning("sessions.ping_interval", Kind::Duration(1..=3_600, "seconds"),
         "Clients that have nothing else to send ping at this interval"),
-    key("sessions.poll_timeout", Kind::Duration(1..=300, "seconds"),
+    tuning("sessions.poll_timeout", Kind::Duration(1..=300, "seconds"),
         "Longest duration of a poll. It is also limited to half of `sessions.idle_timeout`"),
-    key("sessions.drain_timeout", Kind::Duration(0..=600, "seconds"),
+    tuning("sessions.drain_timeout", Kind::Duration(0..=600, "seconds"),
         "Longest duration of a drain after SIGTERM, Ctrl-C or `hongyan drain` without `--timeout`. Clients \
          move to other nodes in this time"),
 
@@ -149,7 +153,7 @@ pub static KEYS: &[Key] = &[
     key("retention.messages", Kind::Duration(0..=36_500, "days"),
         "Time after which messages are deleted. Fractions are allowed. 0: never. Set the same value on all \
          nodes"),
-    key("retention.unsent", Kind::Duration(0..=36_500, "days"),
+    tuning("retention.unsent", Kind::Duration(0..=36_500, "days"),
         "How much longer a message is kept while its webhook event or push notification has not been sent. \
          Then it is deleted, and the log reports the gap"),
     key("retention.purge", Kind::Duration(0..=36_500, "days"),
@@ -163,7 +167,7 @@ pub static KEYS: &[Key] = &[
         "Whether clients can join and leave groups without the back end"),
     key("groups.user_search", Kind::BoolOrAuto,
         "Whether users can find each other by name. `auto`: only if `dev_login` allows logins with a name"),
-    key("groups.sample", Kind::BoolOrAuto,
+    tuning("groups.sample", Kind::BoolOrAuto,
         "Whether users who log in by name are added to a sample group with a program that answers. `auto`: \
          only in local mode"),
     key("groups.max_members", Kind::Integer(2..=100_000, "members"),
@@ -181,17 +185,17 @@ pub static KEYS: &[Key] = &[
          common SDKs use the same signature for days"),
     key("api.calls_per_second", Kind::Integer(0..=1_000_000, "calls a second"),
         "Average rate of requests per app. 0: no limit"),
-    key("api.max_words", Kind::Integer(0..=1_000_000, "words"),
+    tuning("api.max_words", Kind::Integer(0..=1_000_000, "words"),
         "Largest number of [sensitive words](server-api.md#sensitive-words) of an app"),
 
     key("search.enabled", Kind::Bool,
         "Whether users can [search their messages](search.md) on this node. If not, it deletes its index"),
 
-    key("push.delay", Kind::Duration(0..=60, "seconds"),
+    tuning("push.delay", Kind::Duration(0..=60, "seconds"),
         "Time that a user has to see a message, and least time between two notifications of a conversation"),
     key("push.preview", Kind::Bool,
         "Whether notifications show names and text"),
-    key("push.withdraw", Kind::Bool,
+    tuning("push.withdraw", Kind::Bool,
         "Whether a notification is [withdrawn](push.md#withdrawals) when its message is read or recalled"),
     key("push.contact", Kind::Contact,
         "Where the push services of browsers can reach you, on a public domain. Empty: `mesh.public_url`"),
@@ -209,11 +213,11 @@ pub static KEYS: &[Key] = &[
     key("push.apns_topic", Kind::Name { empty: true },
         "The bundle id of the application"),
     key("push.apns_url", Kind::Url,
-        "Another server than Apple's"),
+        "A server to use instead of Apple's"),
     key("push.fcm_credentials", Kind::Path { empty: true },
         "The JSON file of a Firebase service account. Empty: FCM is off"),
     key("push.fcm_url", Kind::Url,
-        "Another server than Google's"),
+        "A server to use instead of Google's"),
     key("push.gateway_url", Kind::Url,
         "A gateway with Matrix's push gateway API. Empty: none"),
     key("push.per_app", Kind::Path { empty: true },
@@ -227,20 +231,20 @@ pub static KEYS: &[Key] = &[
          [TLS](region.md#tls) on. Empty: those that the system trusts"),
     key("store.max_size", Kind::Integer(0..=1_073_741_824, "MiB"),
         "Largest size of the database. Beyond it, the nodes refuse messages. 0: no limit"),
-    key("store.cache_size", Kind::Integer(8..=65_536, "MiB"),
+    tuning("store.cache_size", Kind::Integer(8..=65_536, "MiB"),
         "Memory for data that was read from disk"),
-    key("store.journal_size", Kind::Integer(64..=65_536, "MiB"),
+    tuning("store.journal_size", Kind::Integer(64..=65_536, "MiB"),
         "Largest total size of the journals. Every start reads them, at about 100 MB/s"),
-    key("store.reserve", Kind::Integer(16..=1_048_576, "MiB"),
+    tuning("store.reserve", Kind::Integer(16..=1_048_576, "MiB"),
         "Free disk space that messages do not use. Below it, the node refuses messages and `/readyz` \
          reports 503"),
     key("store.key_file", Kind::Path { empty: true },
         "File with the key that [encrypts the apps of the cluster](apps.md#secrets-in-the-store) in files \
          and in a database. The same on all nodes. Empty: they are not encrypted"),
-    key("store.scrub", Kind::Duration(0..=36_500, "days"),
+    tuning("store.scrub", Kind::Duration(0..=36_500, "days"),
         "How often the node reads its store and its search index to [find damage](damage.md). 0: only \
          after a failed read, and with `hongyan verify`"),
-    key("store.heal", Kind::Bool,
+    tuning("store.heal", Kind::Bool,
         "Whether a node with a damaged store repairs it by itself: [from its log](damage.md#derived-tables), or \
          [from a verified peer](damage.md#in-a-cluster). It restarts for that"),
 
@@ -257,20 +261,19 @@ pub static KEYS: &[Key] = &[
         "Size of all files of a user. 0: no limit"),
     key("files.app_quota", Kind::Integer(0..=1_073_741_824, "MiB"),
         "Size of all files of an app. 0: no limit"),
-    key("files.reserve", Kind::Integer(0..=1_073_741_824, "MiB"),
+    tuning("files.reserve", Kind::Integer(0..=1_073_741_824, "MiB"),
         "Free disk space that files leave for messages, in addition to `store.reserve`"),
     key("files.retention", Kind::Duration(0..=36_500, "days"),
         "Time after which files are deleted. Fractions are allowed. 0: never. Set the same value on all \
          nodes"),
-    key("files.upload_timeout", Kind::Duration(1..=2_592_000, "seconds"),
+    tuning("files.upload_timeout", Kind::Duration(1..=2_592_000, "seconds"),
         "Time after which an unfinished upload is deleted"),
-    key("files.repair_delay", Kind::Duration(0..=604_800, "seconds"),
+    tuning("files.repair_delay", Kind::Duration(0..=604_800, "seconds"),
         "How long a node can be unreachable before the others replace its copies of files"),
-    key("files.deletion_delay", Kind::Duration(0..=604_800, "seconds"),
+    tuning("files.deletion_delay", Kind::Duration(0..=604_800, "seconds"),
         "How long the bytes of a file wait for a report after its link has ended"),
     key("files.public_url", Kind::UrlWithPath,
-        "The address in links. It should lead to any running node. Empty: the one that the uploader has \
-         used"),
+        "The address in links. It should lead to any running node. Empty: the one that the uploader used"),
     key("files.s3_url", Kind::UrlWithPath,
         "S3-compatible bucket for new files. Its name is the end of the path, or else the beginning of the \
          host. Empty: the data directory"),
@@ -287,9 +290,8 @@ pub static KEYS: &[Key] = &[
         "Where devices reach the [relay for calls](calls.md#set-up-a-relay). Empty: there is none"),
     key("turn.secret", Kind::Credential,
         "The relay's `static-auth-secret`, with at least 16 characters. Required for `turn.urls`"),
-    key("turn.lifetime", Kind::Duration(60..=86_400, "seconds"),
-        "Time in which a device can connect to the relay with the credentials that it has got. A call can \
-         last longer"),
+    tuning("turn.lifetime", Kind::Duration(60..=86_400, "seconds"),
+        "Time in which a device can connect to the relay with its credentials. A call can last longer"),
 
     key("console.public", Kind::Bool,
         "Whether the console is also served on `listen`, at `/console/`"),
