@@ -17,6 +17,7 @@
 mod actions;
 pub mod agreement;
 mod app_cache;
+mod app_rules;
 mod appender;
 pub mod apps;
 mod attributes;

@@ -271,7 +271,7 @@ impl Driver {
     /// Passes the jobs of `received` to the state machine, and then the events of links. Returns whether a
     /// job asks the driver to stop.
     fn process_jobs(&mut self, turn: &mut Turn, received: &mut Vec<Job>) -> bool {
-        if let Some(rules) = self.observers.contacts.take_app_rules() {
+        if let Some(rules) = self.observers.app_rules.take() {
             self.replica.handle(turn, Input::AppRules(rules));
         }
 
