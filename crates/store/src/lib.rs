@@ -18,7 +18,7 @@
 //! | `read`, `history`, `newest` | read |
 //! | `pending` | rows of `history` and `inbox` that are not in tables yet |
 //! | `lists` | each user's groups, and users by name |
-//! | `codec` | keys and values as bytes |
+//! | `codec`, `keyspaces` | keys and values as bytes, and their directories |
 //! | `options`, `backpressure`, `rotation`, `retired`, `space` | settings, limits for memory and disk |
 //! | `format`, `rebuild` | versions of the format, upgrades |
 //! | `snapshot`, `backup`, `verify` | copy and check the store while it is in use |
@@ -41,6 +41,7 @@ mod error;
 mod format;
 mod history;
 mod journal;
+mod keyspaces;
 mod lists;
 mod loss;
 mod manifest;

@@ -6,7 +6,7 @@
 use crate::{
     codec::{HISTORY, INBOX, KEYSPACES, LOG},
     error::engine_error,
-    manifest,
+    keyspaces,
     purge::EditFactory,
 };
 use fjall::{
@@ -145,7 +145,7 @@ type Setting = (Vec<u8>, Vec<u8>);
 /// The setting that gives the engine's option `name` this value in one of [`KEYSPACES`]. The engine calls an
 /// option with one value per level of tables a *policy*.
 fn policy(keyspace: usize, name: &str, value: &[u8]) -> Setting {
-    let number = manifest::number_of(keyspace).to_be_bytes();
+    let number = keyspaces::number_of(keyspace).to_be_bytes();
     // A policy with one entry applies to all levels.
     ([b"c", &number[..], name.as_bytes()].concat(), [&[1], value].concat())
 }

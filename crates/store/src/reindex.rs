@@ -9,7 +9,7 @@ use crate::{
     append::{Rows, Tables},
     codec::{self, FACT_LOG, GROUPS, LOG, SUMMARIES},
     error::io_error,
-    journal, manifest,
+    journal, keyspaces,
     space::Purpose,
 };
 use fjall::Keyspace;
@@ -92,7 +92,7 @@ impl Embedded {
                 bytes => bytes.map_err(io_error(&path))?,
             };
             for index in [LOG, FACT_LOG] {
-                for rows in journal::rows(&bytes, manifest::number_of(index)).rchunks(PAGE_ITEMS) {
+                for rows in journal::rows(&bytes, keyspaces::number_of(index)).rchunks(PAGE_ITEMS) {
                     self.write_missing(index, rows)?;
                 }
             }

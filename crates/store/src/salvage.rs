@@ -7,7 +7,7 @@
 use crate::{
     check::date,
     codec::{self, FACT_LOG, LOG, NOT_DERIVED},
-    manifest,
+    keyspaces, manifest,
     pending::BUFFERED,
 };
 use hongyan_core::store::Seq;
@@ -123,7 +123,7 @@ pub(crate) fn read_table(
 
 /// Whether a repair derives all rows of the keyspace in `directory` from the log again.
 fn is_derived(directory: &Path) -> bool {
-    manifest::index_of(directory).is_some_and(|index| !NOT_DERIVED.contains(&index))
+    keyspaces::index_of(directory).is_some_and(|index| !NOT_DERIVED.contains(&index))
 }
 
 /// Whether this is a table or a manifest whose rows a repair derives from the log again.
@@ -142,7 +142,7 @@ pub(crate) fn loss_of_table(directory: &Path, table: &Path) -> io::Result<Option
     if holes.is_empty() || is_derived(directory) {
         return Ok(None);
     }
-    let kind = match manifest::index_of(directory) {
+    let kind = match keyspaces::index_of(directory) {
         Some(LOG) => "messages, recalls or read marks",
         Some(FACT_LOG) => "settings or memberships",
         _ => {
@@ -240,7 +240,7 @@ fn merge_tables(directory: &Path, new: &Path) -> lsm_tree::Result<()> {
     let tables = directory.join("tables");
     // The tables of the buffered keyspaces cannot be merged, because only the manifest knew their order. The
     // keyspace stays empty, and the repair derives its rows again.
-    if !tables.exists() || manifest::index_of(directory).is_some_and(|index| BUFFERED.contains(&index)) {
+    if !tables.exists() || keyspaces::index_of(directory).is_some_and(|index| BUFFERED.contains(&index)) {
         return Ok(());
     }
     for table in fs::read_dir(tables)? {

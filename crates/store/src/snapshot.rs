@@ -10,7 +10,7 @@ use crate::{
     Embedded,
     acknowledged::{self, Acknowledged, journal_name, journal_number},
     error::io_error,
-    format, loss, manifest, repair,
+    format, keyspaces, loss, manifest, repair,
 };
 use hongyan_core::store::Result;
 use hongyan_support::data_directory::StoreDirectory;
@@ -53,7 +53,7 @@ impl Embedded {
     /// Three steps: the small files of the store; the journals and tables, while the writer is locked; and a
     /// new acknowledgement record, which names the last batch for later checks.
     fn link(&self, to: &Path) -> io::Result<u64> {
-        let keyspaces: Vec<_> = manifest::directories(&self.path).zip(manifest::directories(to)).collect();
+        let keyspaces: Vec<_> = keyspaces::directories(&self.path).zip(keyspaces::directories(to)).collect();
         keyspaces.iter().try_for_each(|(_, to)| disk::create_directory(&to.join("tables")))?;
         for name in ["version", repair::LOST, loss::INCOMPLETE, loss::ACCEPTED] {
             absent_is_ok(fs::hard_link(self.path.join(name), to.join(name)))?;

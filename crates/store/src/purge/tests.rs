@@ -5,7 +5,7 @@ use crate::{
     Embedded, Options,
     append::Rows,
     codec::{self, FACT_LOG, LOG},
-    manifest, salvage,
+    keyspaces, salvage,
     space::Purpose,
 };
 use fjall::AbstractTree as _;
@@ -120,7 +120,7 @@ impl Chat {
     /// The texts in the journals, and in all versions of the rows of all files of tables.
     fn stored_texts(&self) -> BTreeSet<usize> {
         let mut found = BTreeSet::new();
-        for keyspace in manifest::directories(self.directory.path()) {
+        for keyspace in keyspaces::directories(self.directory.path()) {
             for table in std::fs::read_dir(keyspace.join("tables")).unwrap() {
                 let read = salvage::read_table(&table.unwrap().path(), |row| {
                     found.extend(texts(&row.value));
