@@ -6,7 +6,7 @@
 //!    the *roster* (the list of the members) and the shared settings.
 
 use super::{
-    Membership, Parts, address, blocking,
+    Membership, Parts, address,
     decisions::inviting::{self as decisions, MAX_LIFETIME},
     request::{self, Admission, Request},
 };
@@ -23,7 +23,7 @@ use hongyan_mesh::{
     Guest, Reception,
     trust::{Roster, Trust},
 };
-use hongyan_support::disk;
+use hongyan_support::{disk, task::blocking};
 use std::{fs, path::PathBuf, sync::Arc, time::Duration};
 use tracing::info;
 

@@ -4,7 +4,7 @@
 //! latter.
 
 use super::{
-    INTERVAL, Membership, TIMEOUT, blocking,
+    INTERVAL, Membership, TIMEOUT,
     decisions::removing::{self as decisions, Outcome, Unconfirmed},
 };
 use anyhow::{Context as _, ensure};
@@ -12,6 +12,7 @@ use futures_util::future::join_all;
 use hongyan_admin::{Remove, answers::NodeRemoval};
 use hongyan_core::model::NodeId;
 use hongyan_mesh::{MeshHandle, trust::Roster};
+use hongyan_support::task::blocking;
 use std::{
     collections::{BTreeMap, BTreeSet},
     sync::Arc,

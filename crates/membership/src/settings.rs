@@ -1,10 +1,12 @@
-//! Compares the shared settings of linked nodes. They change only with a restart, so each link is asked once.
+//! Compares the settings of this node with those of linked nodes, and with its file. They change only with a
+//! restart, so each link is asked once.
 
-use super::{INTERVAL, TIMEOUT};
+use super::{INTERVAL, Membership, TIMEOUT};
 use crate::decisions::settings::{Difference, Summary};
 use hongyan_config::Config;
 use hongyan_core::model::NodeId;
 use hongyan_hub::peer_calls::{CallError, PeerCalls, Service};
+use hongyan_support::task::blocking;
 use parking_lot::Mutex;
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -61,5 +63,26 @@ impl Comparison {
             differences.extend(self.own.differences(&self.node, theirs, &name(*other)));
         }
         differences
+    }
+}
+
+impl Membership {
+    /// The keys that were changed in the configuration file, and take effect after a restart.
+    pub async fn pending_settings(self: &Arc<Self>) -> Vec<&'static str> {
+        let Ok(Ok(reading)) = tokio::time::timeout(INTERVAL, self.reading.clone().acquire_owned()).await
+        else {
+            return Vec::new();
+        };
+        let pending = blocking(self, move |this| {
+            let _reading = reading;
+            let Some((sources, started)) = &this.parts.sources else { return Ok(Vec::new()) };
+            // A pipe can be read only once.
+            if !sources.file.as_ref().is_some_and(|file| file.is_file()) {
+                return Ok(Vec::new());
+            }
+            anyhow::Ok(hongyan_config::need_restart(started, &hongyan_config::load(sources)?.config))
+        });
+        // A disk that hangs must not hold up the status.
+        tokio::time::timeout(INTERVAL, pending).await.ok().and_then(Result::ok).unwrap_or_default()
     }
 }
