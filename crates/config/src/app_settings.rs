@@ -32,10 +32,15 @@ pub struct AppSetting {
     pub name: &'static str,
     /// The type of its values.
     pub kind: Type,
+    /// Whether its value is a secret. The URL of a [`Self::webhook`] can contain one, too.
+    pub is_secret: bool,
+    /// Whether only an operator may change it. An app's administrator must not undo an operator's decision,
+    /// or reach the node's network.
+    pub needs_operator: bool,
 }
 
 const fn setting(name: &'static str, kind: Type) -> AppSetting {
-    AppSetting { name, kind }
+    AppSetting { name, kind, is_secret: false, needs_operator: false }
 }
 
 /// The words of a switch. It also takes `true` and `false`.
@@ -44,7 +49,7 @@ const SWITCH: &[&str] = &["auto", "on", "off"];
 /// All settings except the key and the secret.
 pub static SETTINGS: &[AppSetting] = &[
     setting("name", Type::Text),
-    setting("disabled", Type::Flag),
+    setting("disabled", Type::Flag).for_operators(),
     setting("policy", Type::Choice(&["trusted", "public"])),
     setting("rules.allow", Type::List),
     setting("rules.new_chats", Type::Limit),
@@ -81,22 +86,37 @@ pub static SETTINGS: &[AppSetting] = &[
     setting("webhooks.server_messages", Type::Flag),
     setting("webhooks.timeout", Type::Number),
     setting("webhooks.concurrency", Type::Count),
-    setting("webhooks.headers", Type::Table),
+    setting("webhooks.headers", Type::Table).secret(),
     setting("webhooks.lists", Type::Choice(&["repeated", "brackets"])),
-    setting("webhooks.guarded", Type::List),
-    setting("oidc.issuer", Type::Text),
-    setting("oidc.client_id", Type::Text),
-    setting("oidc.client_secret", Type::Text),
-    setting("oidc.label", Type::Text),
-    setting("oidc.scopes", Type::List),
-    setting("oidc.allow", Type::List),
-    setting("oidc.register", Type::Flag),
-    setting("oidc.user_claim", Type::Text),
-    setting("oidc.name_claim", Type::Text),
-    setting("oidc.picture_claim", Type::Text),
+    setting("webhooks.guarded", Type::List).for_operators(),
+    setting("oidc.issuer", Type::Text).for_operators(),
+    setting("oidc.client_id", Type::Text).for_operators(),
+    setting("oidc.client_secret", Type::Text).secret().for_operators(),
+    setting("oidc.label", Type::Text).for_operators(),
+    setting("oidc.scopes", Type::List).for_operators(),
+    setting("oidc.allow", Type::List).for_operators(),
+    setting("oidc.register", Type::Flag).for_operators(),
+    setting("oidc.user_claim", Type::Text).for_operators(),
+    setting("oidc.name_claim", Type::Text).for_operators(),
+    setting("oidc.picture_claim", Type::Text).for_operators(),
 ];
 
 impl Type {
+    /// Its name for commands and the console.
+    #[must_use]
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Text => "text",
+            Self::Flag => "flag",
+            Self::Number => "number",
+            Self::Count => "count",
+            Self::Limit => "limit",
+            Self::List => "list",
+            Self::Table => "table",
+            Self::Choice(_) => "choice",
+        }
+    }
+
     /// The value in this type, if its meaning is clear. Otherwise, the value itself.
     fn normalised(self, value: Value) -> Value {
         let typed = match (self, &value) {
@@ -167,6 +187,14 @@ fn switch(is_on: bool) -> Value {
 }
 
 impl AppSetting {
+    const fn secret(self) -> Self {
+        Self { is_secret: true, ..self }
+    }
+
+    const fn for_operators(self) -> Self {
+        Self { needs_operator: true, ..self }
+    }
+
     /// The setting with this full name.
     ///
     /// # Errors
@@ -187,12 +215,6 @@ impl AppSetting {
     #[must_use]
     pub fn webhook(&self) -> Option<Hook> {
         Hook::ALL.into_iter().find(|hook| self.name.strip_prefix("webhooks.") == Some(hook.name()))
-    }
-
-    /// Whether its value is a secret. The URL of a [`Self::webhook`] can contain one, too.
-    #[must_use]
-    pub fn is_secret(&self) -> bool {
-        matches!(self.name, "webhooks.headers" | "oidc.client_secret")
     }
 
     /// Its value in an app.
@@ -242,43 +264,17 @@ pub fn non_default(app: &App) -> Vec<(&'static str, Value)> {
     SETTINGS.iter().filter_map(differing).collect()
 }
 
-/// All values of an app, including those that are not written while they have their defaults.
+/// All values of an app.
 fn table(app: &App) -> Table {
-    let mut all = Table::try_from(app).unwrap_or_default();
-
-    let optional = [
-        ("contacts", Value::try_from(&app.contacts)),
-        ("calls", Value::try_from(app.calls)),
-        ("policy", Value::try_from(app.policy)),
-        ("rules", Value::try_from(&app.rules)),
-        ("reports", Value::try_from(app.reports)),
-    ];
-    all.extend(optional.into_iter().filter_map(|(name, value)| Some((name.into(), value.ok()?))));
-
-    if let Some(Value::Table(webhooks)) = all.get_mut("webhooks") {
-        add_omitted_webhook_settings(webhooks, app);
-    }
-    all
+    Table::try_from(app).unwrap_or_default()
 }
 
-/// Adds the settings that the table `webhooks` of an app leaves out while they have their defaults.
-fn add_omitted_webhook_settings(webhooks: &mut Table, app: &App) {
-    let omitted = [
-        ("contacts", "".into()),
-        ("reports", "".into()),
-        ("changes", "".into()),
-        ("unread", "".into()),
-        ("unread_delay", Value::Integer(app.webhooks.unread_delay.as_secs().cast_signed())),
-        ("before_send_texts", Value::Boolean(false)),
-        ("timeout", Value::Integer(app.webhooks.timeout.as_secs().cast_signed())),
-        ("concurrency", app.webhooks.concurrency.into()),
-        ("headers", Value::Table(Table::new())),
-        ("lists", "repeated".into()),
-        ("guarded", Value::Array(Vec::new())),
-    ];
-    for (key, value) in omitted {
-        webhooks.entry(key).or_insert(value);
-    }
+/// The keys of an `[[apps]]` table.
+pub(super) fn fields() -> Vec<&'static str> {
+    let mut fields = vec!["key", "secret"];
+    fields.extend(SETTINGS.iter().filter_map(|setting| setting.name.split('.').next()));
+    fields.dedup();
+    fields
 }
 
 /// Converts the value of the field `name` of `[[apps]]` to the type of its setting where the meaning is
@@ -286,7 +282,7 @@ fn add_omitted_webhook_settings(webhooks: &mut Table, app: &App) {
 pub(super) fn normalised(name: &str, value: Value) -> Value {
     match (AppSetting::find(name), value) {
         // A secret must be quoted: the parser reads `+1_000` as 1000, which is another secret.
-        (Ok(setting), value @ Value::Integer(_)) if setting.is_secret() => value,
+        (Ok(setting), value @ Value::Integer(_)) if setting.is_secret => value,
         (Ok(setting), value) => setting.kind.normalised(value),
         (Err(_), Value::Table(table)) => {
             let field = |(key, value): (String, Value)| {
@@ -326,6 +322,12 @@ mod tests {
             setting.set(&mut app, None).unwrap();
             assert_eq!(app, App::default(), "{}", setting.name);
         }
+    }
+
+    #[test]
+    fn each_webhook_has_a_setting() {
+        let hooks: BTreeSet<_> = SETTINGS.iter().filter_map(AppSetting::webhook).collect();
+        assert_eq!(hooks, BTreeSet::from(Hook::ALL));
     }
 
     #[test]

@@ -34,24 +34,15 @@ pub struct App {
     /// What its users may change.
     pub profile: Editable,
     /// Its profiles, friends and hosted groups.
-    #[serde(skip_serializing_if = "crate::contacts::Settings::is_default")]
     pub contacts: crate::contacts::Settings,
     /// Its voice and video calls.
-    #[serde(skip_serializing_if = "is_unset")]
     pub calls: crate::calls::Settings,
     /// The preset of rules for its clients: whether its users are trusted, or strangers.
-    #[serde(skip_serializing_if = "is_unset")]
     pub policy: crate::policy::Preset,
     /// Where it differs from that preset.
-    #[serde(skip_serializing_if = "is_unset")]
     pub rules: crate::policy::Rules,
     /// Whether users can report messages. `auto`: with the preset `public`, or with the webhook `reports`.
-    #[serde(skip_serializing_if = "is_unset")]
     pub reports: Switch,
-}
-
-fn is_unset<T: Default + PartialEq>(value: &T) -> bool {
-    *value == T::default()
 }
 
 impl fmt::Debug for App {

@@ -102,12 +102,6 @@ impl Mode {
 }
 
 impl Settings {
-    /// Whether nothing is set. The table is then left out of a stored app, because release 0.2 warns of it.
-    #[must_use]
-    pub fn is_default(&self) -> bool {
-        *self == Self::default()
-    }
-
     /// Whether clients and the back end can use the functions.
     #[must_use]
     pub const fn is_on(&self, mode: Mode) -> bool {

@@ -22,10 +22,6 @@ use toml::{
 const PREFIX: &str = "HONGYAN_";
 /// Variables without a key of the same name. `HONGYAN_LOG` is short for `HONGYAN_LOG_FILTER`.
 const SPECIAL: [&str; 3] = ["HONGYAN_CONFIG", "HONGYAN_APPS", "HONGYAN_LOG"];
-const APP_FIELDS: [&str; 12] = [
-    "key", "secret", "name", "disabled", "webhooks", "oidc", "profile", "contacts", "calls", "policy",
-    "rules", "reports",
-];
 
 /// A value and its origin.
 pub(super) struct Entry {
@@ -206,9 +202,10 @@ fn set_field(app: &mut App, field: &str, value: Value) -> Result<(), String> {
         }
 
         (unknown, _) => {
-            return Err(match similar(unknown, APP_FIELDS) {
+            let fields = app_settings::fields();
+            return Err(match similar(unknown, fields.iter().copied()) {
                 Some(known) => format!("unknown key, did you mean apps.{known}?"),
-                None => format!("unknown key. The keys of an app are {}", APP_FIELDS.join(", ")),
+                None => format!("unknown key. The keys of an app are {}", fields.join(", ")),
             });
         }
     }

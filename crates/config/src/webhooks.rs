@@ -1,6 +1,6 @@
 //! The key `webhooks` of an app: the URLs to which a node sends the events of the app, and how it sends them.
 
-use crate::formats;
+use crate::{app_settings::SETTINGS, formats};
 use hongyan_http_client::http::{HeaderName, Uri};
 use serde::{Deserialize, Deserializer, Serialize, de::Error as _};
 use std::{
@@ -17,16 +17,13 @@ const MAX_URL: usize = 2_048;
 /// Allowed values of `before_send_timeout`.
 const BEFORE_SEND_TIMEOUTS: std::ops::RangeInclusive<Duration> =
     Duration::from_millis(100)..=Duration::from_secs(10);
-/// The default of `timeout`, and its allowed values.
-const EVENT_TIMEOUT: Duration = Duration::from_secs(5);
+/// Allowed values of `timeout`.
 const EVENT_TIMEOUTS: std::ops::RangeInclusive<Duration> =
     Duration::from_millis(100)..=Duration::from_secs(60);
-/// The default of `unread_delay`, and its allowed values.
-const UNREAD_DELAY: Duration = Duration::from_secs(300);
+/// Allowed values of `unread_delay`.
 const UNREAD_DELAYS: std::ops::RangeInclusive<Duration> =
     Duration::from_millis(100)..=hongyan_core::time::DAY;
-/// The default of `concurrency`, and its largest value.
-const CONCURRENCY: u32 = hongyan_core::follow::DEFAULT_CONCURRENCY as u32;
+/// Largest value of `concurrency`.
 const MAX_CONCURRENCY: u32 = 256;
 /// Size of the names and values of `headers` together, in bytes.
 const MAX_HEADER_BYTES: usize = 4_096;
@@ -82,20 +79,6 @@ impl Hook {
         Self::Changes,
     ];
 
-    /// The full name of the setting with its URL.
-    const fn setting(self) -> &'static str {
-        match self {
-            Self::Messages => "webhooks.messages",
-            Self::Presence => "webhooks.presence",
-            Self::Rooms => "webhooks.rooms",
-            Self::BeforeSend => "webhooks.before_send",
-            Self::Contacts => "webhooks.contacts",
-            Self::Reports => "webhooks.reports",
-            Self::Unread => "webhooks.unread",
-            Self::Changes => "webhooks.changes",
-        }
-    }
-
     /// Its name in the configuration and in metrics.
     #[must_use]
     pub const fn name(self) -> &'static str {
@@ -135,8 +118,7 @@ pub enum Lists {
 
 /// The webhooks of an app. An empty URL switches a webhook off.
 ///
-/// Release 0.2 warns of fields that it does not know, so the fields of later releases are written only if
-/// they are set. URLs and headers can contain secrets, so [`fmt::Debug`] omits them.
+/// URLs and headers can contain secrets, so [`fmt::Debug`] omits them.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Settings {
@@ -147,64 +129,40 @@ pub struct Settings {
     /// URL for [`Hook::Rooms`].
     pub rooms: String,
     /// URL for [`Hook::Contacts`].
-    #[serde(skip_serializing_if = "String::is_empty")]
     pub contacts: String,
     /// URL for [`Hook::Reports`].
-    #[serde(skip_serializing_if = "String::is_empty")]
     pub reports: String,
     /// URL for [`Hook::Changes`].
-    #[serde(skip_serializing_if = "String::is_empty")]
     pub changes: String,
     /// URL for [`Hook::Unread`].
-    #[serde(skip_serializing_if = "String::is_empty")]
     pub unread: String,
     /// How long a message has to be unread before `unread` reports it, in seconds. 0.1..=86,400.
-    #[serde(with = "formats::seconds", skip_serializing_if = "is_default_unread_delay")]
+    #[serde(with = "formats::seconds")]
     pub unread_delay: Duration,
     /// URL for [`Hook::BeforeSend`].
     pub before_send: String,
     /// How long a message waits for the answer of `before_send`, in seconds. 0.1..=10.
     #[serde(with = "formats::seconds")]
     pub before_send_timeout: Duration,
-    /// What happens without a valid answer. Always written: release 0.6 reads a missing key as `"pass"`.
+    /// What happens without a valid answer.
     pub before_send_failure: OnFailure,
     /// Whether `before_send` also gets names, reactions and the other texts of clients that are not messages.
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub before_send_texts: bool,
     /// Whether `messages` includes those that were sent through the server API.
     pub server_messages: bool,
     /// How long a receiver may take to answer an event, in seconds. 0.1..=60.
-    #[serde(with = "formats::seconds", skip_serializing_if = "is_default_timeout")]
+    #[serde(with = "formats::seconds")]
     pub timeout: Duration,
     /// Maximum number of requests that a node makes at a time, for each webhook but `before_send`. 1..=256.
-    #[serde(skip_serializing_if = "is_default_concurrency")]
     pub concurrency: u32,
     /// Further headers of all requests, such as `Authorization`.
-    #[serde(deserialize_with = "headers", skip_serializing_if = "BTreeMap::is_empty")]
+    #[serde(deserialize_with = "headers")]
     pub headers: BTreeMap<String, String>,
     /// The form of `groupUserIds`.
-    #[serde(skip_serializing_if = "is_default_lists")]
     pub lists: Lists,
     /// The webhooks that may reach only public addresses, because an administrator of this app has set their
     /// URLs.
-    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub guarded: BTreeSet<Hook>,
-}
-
-fn is_default_timeout(timeout: &Duration) -> bool {
-    *timeout == EVENT_TIMEOUT
-}
-
-fn is_default_unread_delay(delay: &Duration) -> bool {
-    *delay == UNREAD_DELAY
-}
-
-const fn is_default_concurrency(concurrency: &u32) -> bool {
-    *concurrency == CONCURRENCY
-}
-
-fn is_default_lists(lists: &Lists) -> bool {
-    *lists == Lists::default()
 }
 
 /// Reads the setting `headers`. The usual error would quote the value, which can be a secret.
@@ -223,14 +181,14 @@ impl Default for Settings {
             reports: String::new(),
             changes: String::new(),
             unread: String::new(),
-            unread_delay: UNREAD_DELAY,
+            unread_delay: Duration::from_secs(300),
             before_send: String::new(),
             before_send_timeout: Duration::from_secs(3),
             before_send_failure: OnFailure::Refuse,
             before_send_texts: false,
             server_messages: true,
-            timeout: EVENT_TIMEOUT,
-            concurrency: CONCURRENCY,
+            timeout: Duration::from_secs(5),
+            concurrency: hongyan_core::follow::DEFAULT_CONCURRENCY as u32,
             headers: BTreeMap::new(),
             lists: Lists::default(),
             guarded: BTreeSet::new(),
@@ -294,11 +252,11 @@ impl Settings {
     #[must_use]
     pub fn problems(&self) -> Vec<(&'static str, &'static str)> {
         let mut problems = Vec::new();
-        for hook in Hook::ALL {
-            if self.url(hook).is_some_and(|url| !is_url(url)) {
+        for setting in SETTINGS {
+            if setting.webhook().and_then(|hook| self.url(hook)).is_some_and(|url| !is_url(url)) {
                 let why = "must be a URL such as https://example.com/hook: at most 2048 ASCII characters, \
                            without user, password and #";
-                problems.push((hook.setting(), why));
+                problems.push((setting.name, why));
             }
         }
 
@@ -373,13 +331,6 @@ mod tests {
     }
 
     #[test]
-    fn the_setting_of_a_webhook_has_its_name() {
-        for hook in Hook::ALL {
-            assert_eq!(hook.setting(), format!("webhooks.{}", hook.name()));
-        }
-    }
-
-    #[test]
     fn headers_that_would_break_a_request_are_refused() {
         assert_eq!(problems(r#"headers = { Authorization = "Bearer a", Tenant = "7" }"#), [""; 0]);
         let long = format!("A = '{}'", "a".repeat(MAX_HEADER_BYTES));
@@ -406,24 +357,5 @@ mod tests {
         assert_eq!(problems("timeout = 60"), [""; 0]);
         assert_eq!(problems("timeout = 61"), ["webhooks.timeout"]);
         assert_eq!(problems("timeout = 0"), ["webhooks.timeout"]);
-    }
-
-    #[test]
-    fn the_defaults_have_only_the_fields_of_release_0_2() {
-        let fields = toml::Table::try_from(Settings::default()).unwrap();
-        let mut names: Vec<_> = fields.keys().collect();
-        names.sort();
-        assert_eq!(
-            names,
-            [
-                "before_send",
-                "before_send_failure",
-                "before_send_timeout",
-                "messages",
-                "presence",
-                "rooms",
-                "server_messages"
-            ]
-        );
     }
 }

@@ -31,15 +31,12 @@ const KEY_LENGTH: usize = 13;
 /// each webhook request checks the addresses again.
 const LOOKUP_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// Whether a role may change a setting. An app's administrator must not undo an operator's decision, or reach
-/// the node's network.
-fn is_editable(role: &Role, setting: &AppSetting) -> bool {
+/// Whether a role may change a setting.
+const fn is_editable(role: &Role, setting: &AppSetting) -> bool {
     match role {
         Role::All => true,
         Role::Read => false,
-        Role::App(_) => {
-            !matches!(setting.name, "disabled" | "webhooks.guarded") && !setting.name.starts_with("oidc.")
-        }
+        Role::App(_) => !setting.needs_operator,
     }
 }
 
@@ -56,19 +53,6 @@ enum Secrets {
     Hidden,
 }
 
-const fn type_name(kind: &Type) -> &'static str {
-    match kind {
-        Type::Text => "text",
-        Type::Flag => "flag",
-        Type::Number => "number",
-        Type::Count => "count",
-        Type::Limit => "limit",
-        Type::List => "list",
-        Type::Table => "table",
-        Type::Choice(_) => "choice",
-    }
-}
-
 fn describe_setting(app: &App, setting: &AppSetting, role: &Role, secrets: Secrets) -> Result<Setting> {
     let mut value = to_json(setting.get(app))?;
     let default = to_json(setting.get(&App::default()))?;
@@ -77,8 +61,8 @@ fn describe_setting(app: &App, setting: &AppSetting, role: &Role, secrets: Secre
 
     // Secrets and the URLs of webhooks are shown only to those who may edit them, and secrets only on
     // request. A default value reveals nothing.
-    let is_private = setting.is_secret() || setting.webhook().is_some();
-    let may_see = is_editable && (secrets == Secrets::Shown || !setting.is_secret());
+    let is_private = setting.is_secret || setting.webhook().is_some();
+    let may_see = is_editable && (secrets == Secrets::Shown || !setting.is_secret);
     let is_hidden = is_private && !may_see && value != default;
     if is_hidden {
         let webhook_url = setting.webhook().and(value.as_str());
@@ -86,7 +70,7 @@ fn describe_setting(app: &App, setting: &AppSetting, role: &Role, secrets: Secre
     }
 
     let choices = if let Type::Choice(words) = setting.kind { Some(words) } else { None };
-    let kind = type_name(&setting.kind).into();
+    let kind = setting.kind.name().into();
     Ok(Setting { name: setting.name.into(), kind, value, default, choices, is_hidden, is_editable })
 }
 

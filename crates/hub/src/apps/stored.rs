@@ -23,6 +23,20 @@ use std::time::Duration;
 /// Shortest content of the key file, in bytes.
 const MIN_KEY_BYTES: usize = 32;
 
+/// The fields of an app, and those of its `webhooks`, that are stored even with their defaults. Release 0.6
+/// reads a missing `before_send_failure` as `"pass"`. New settings are not added here, so that an older node
+/// reads each app that does not use them.
+const ALWAYS_STORED: [&str; 7] = ["key", "secret", "name", "disabled", "webhooks", "oidc", "profile"];
+const ALWAYS_STORED_OF_WEBHOOKS: [&str; 7] = [
+    "messages",
+    "presence",
+    "rooms",
+    "before_send",
+    "before_send_timeout",
+    "before_send_failure",
+    "server_messages",
+];
+
 /// An app of the cluster.
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
 pub struct Stored {
@@ -126,6 +140,10 @@ impl Stored {
     /// Its JSON in a cluster with this feature level.
     pub fn encode(&self, level: u32) -> serde_json::Result<Value> {
         let mut stored = serde_json::to_value(self)?;
+        let defaults = serde_json::to_value(config::App::default())?;
+        omit_defaults(&mut stored["app"], &defaults, &ALWAYS_STORED);
+        omit_defaults(&mut stored["app"]["webhooks"], &defaults["webhooks"], &ALWAYS_STORED_OF_WEBHOOKS);
+
         // Without these keys, a node of release 0.6 would behave differently.
         if level < former::LEVEL {
             stored["app"]["api_edition"] = json!(2);
@@ -164,6 +182,12 @@ impl Stored {
             "an app has settings that this version ignores. Upgrade the node"
         );
         Some(stored)
+    }
+}
+
+fn omit_defaults(fields: &mut Value, defaults: &Value, kept: &[&str]) {
+    if let Some(fields) = fields.as_object_mut() {
+        fields.retain(|name, value| kept.contains(&name.as_str()) || *value != defaults[name]);
     }
 }
 
@@ -258,6 +282,22 @@ mod tests {
         json["app"]["api_edition"] = json!(1);
         json["app"]["webhooks"]["unread_per_sender"] = json!(true);
         assert!(Stored::decode(json) == Some(stored));
+    }
+
+    #[test]
+    fn later_settings_are_stored_only_if_they_are_set() {
+        let mut app = config::App::default();
+        app.webhooks.concurrency = 7;
+        let written = Stored::new(app, Timestamp::ZERO).encode(former::LEVEL).unwrap();
+
+        assert_eq!(written["app"].get("contacts"), None);
+        assert_eq!(
+            written["app"]["webhooks"],
+            json!({
+                "messages": "", "presence": "", "rooms": "", "server_messages": true, "concurrency": 7,
+                "before_send": "", "before_send_timeout": 3, "before_send_failure": "refuse",
+            })
+        );
     }
 
     #[test]
