@@ -15,7 +15,7 @@ const NO_NOTICE = because('contacts.md', 'A change by the back end does not', { 
 export const BACK_END = [NO_NOTICE, NO_OPERATOR];
 
 /** `group/*` in a hosted group. */
-export const OLDER_CALL = [NO_NOTICE, because('contacts.md', 'no event of the webhook `contacts`', { events: [] })];
+export const OLDER_CALL = [NO_NOTICE, because('contacts.md', 'no event of the `contacts` webhook', { events: [] })];
 
 export const IMPORT = [
   because('contacts.md', 'causes no webhook events', { events: [] }),

@@ -89,7 +89,7 @@ function changes(type, where) {
         ...recalls,
         api('message/recall', { ...conversation, fromUserId: 'bo', messageUID: 'MESSAGE', sentTime: 'TIME' }),
         operation('messages.recall', { id: 'MESSAGE', kind: type, from: 'bo', to: target }).but(
-          because('protocol.md', 'an administrator has recalled', {
+          because('protocol.md', 'an administrator recalled', {
             frames: { 'recall by an administrator': 'bo cy' },
           }),
         ),
