@@ -18,9 +18,9 @@ use super::{
     status::Failure,
 };
 use hongyan_core::{
-    log::{Fact, FactKey, GroupKey, GroupSetting, MemberSetting},
+    log::{GroupKey, GroupSetting, MemberSetting},
     model::{Conversation, Kind, MessageId, Timestamp, UserKey},
-    read::{self, Direction, Gap, View},
+    read::{self, Direction, Gap, View, restrictions},
     store::StoreError,
 };
 use hongyan_edge::protocol::{ClientRequest, Response};
@@ -206,10 +206,9 @@ fn mute_state(view: View<'_>, user: &UserKey, id: &str, now: Timestamp) -> Resul
     let Ok(room) = user.sibling(id).map(|key| GroupKey::new(Kind::Chatroom, key)) else {
         return Ok(RoomResult::default());
     };
-    let lasts = |fact: Option<Fact>| i32::from(fact.and_then(|fact| fact.time()) > Some(now));
     let of_room = i32::from(read::group_setting(view, &room, GroupSetting::Muted)?.is_some());
-    let in_all = lasts(view.store.fact(&FactKey::MutedInAll(Kind::Chatroom, user.clone()))?);
-    let in_room = lasts(read::member_setting(view, &room, MemberSetting::Muted, user.id())?);
+    let in_all = i32::from(restrictions::mute_in_all(view, Kind::Chatroom, user, now)?.is_some());
+    let in_room = i32::from(restrictions::mute_in_one(view, &room, user, now)?.is_some());
     let exempt = read::member_setting(view, &room, MemberSetting::MuteExempt, user.id())?.is_some().into();
     Ok(RoomResult { mutes: of_room | in_all << 1 | in_room << 2, exempt, ..RoomResult::default() })
 }

@@ -22,7 +22,7 @@ use crate::{
     model::{UserId, UserKey},
     read::{
         friends::{Friend, all, are_friends, get, key, remark_key},
-        permissions, records,
+        permissions, records, restrictions,
     },
     refused::Refused,
 };
@@ -60,7 +60,7 @@ impl Plan<'_> {
         if permissions::has_blocked(self.view, user, other.id())? {
             return Err(Why::BlockedByUser.because(format!("the user has blocked {}", other.id())));
         }
-        let is_blocked = permissions::private(self.view, user, other, self.now)?.is_refused;
+        let is_blocked = restrictions::is_blocked(self.view, user, other)?;
         if is_blocked {
             return Err(Why::BlockedByOther.because(format!("{} has blocked the user", other.id())));
         }

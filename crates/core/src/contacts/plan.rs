@@ -247,7 +247,7 @@ impl<'a> Plan<'a> {
     /// Fails if the change is a user's, and that user is muted in private conversations or in all groups.
     pub(super) fn check_unmuted(&self) -> Result<(), Refused> {
         match self.by {
-            Some(by) if permissions::is_muted_widely(self.view, by, self.now)? => {
+            Some(by) if read::is_muted_widely(self.view, by, self.now)? => {
                 Err(Refused::Muted { group: "all conversations".into() })
             }
             _ => Ok(()),

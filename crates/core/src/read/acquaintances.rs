@@ -5,10 +5,10 @@
 //! nothing, the name, or also the presence. It comes from a friendship, a private chat, a common group, or a
 //! message in one of the user's chatrooms or groups.
 
-use super::{View, friends, permissions, restrictions};
+use super::{View, friends, restrictions};
 use crate::{
     log::GroupKey,
-    model::{ConversationId, Flags, Kind, MessageId, Timestamp, UserId, UserKey},
+    model::{ConversationId, Flags, Kind, MessageId, UserId, UserKey},
     rights::{Action, Rights, Rule},
     store::{Result, Row},
 };
@@ -67,9 +67,7 @@ impl Observer {
         if self.friends_only && friends::are_strangers(view, &self.user, other)? {
             return Ok(false);
         }
-        // The time matters only for mutes, so any value will do.
-        let is_refused = permissions::private(view, &self.user, other, Timestamp::MAX)?.is_refused;
-        Ok(!is_refused)
+        Ok(!restrictions::is_blocked(view, &self.user, other)?)
     }
 }
 

@@ -14,7 +14,6 @@
 use super::{
     View,
     directory::{ALL, list},
-    restrictions,
 };
 use crate::{
     log::{Fact, FactKey, FactValue, GroupKey, GroupSetting, MemberSetting, Priority},
@@ -302,36 +301,6 @@ pub fn members_with(view: View<'_>, group: &GroupKey, which: MemberSetting) -> R
     let facts = list(view, start, ALL, in_list)?;
     let valid = facts.into_iter().filter(|(_, fact)| fact.at >= since);
     Ok(valid.filter_map(|(key, fact)| Some((key.other()?.clone(), fact))).collect())
-}
-
-/// Users of an app who are muted in all groups of this kind at `now`, and until when.
-///
-/// # Errors
-/// If the store cannot be read.
-pub fn muted_in_all(view: View<'_>, app: &str, kind: Kind, now: Timestamp) -> Result<Vec<(Arc<str>, Fact)>> {
-    let in_list = |key: &FactKey| match key {
-        FactKey::MutedInAll(muted_in, user) => *muted_in == kind && user.app() == app,
-        _ => false,
-    };
-    let facts = list(view, FactKey::MutedInAll(kind, UserKey::before_all(app)), ALL, in_list)?;
-    let mutes = facts.into_iter().map(|(key, fact)| (key.user().id().into(), fact));
-    Ok(mutes.filter(|(_, fact)| fact.time().is_some_and(|until| until > now)).collect())
-}
-
-/// Whether any mute keeps a user from sending messages to a group, including a mute of the whole group.
-///
-/// # Errors
-/// If the store cannot be read.
-pub fn is_muted(view: View<'_>, group: &GroupKey, user: &UserKey, now: Timestamp) -> Result<bool> {
-    Ok(restrictions::mute(view, group, user, now)?.is_some())
-}
-
-/// Whether a user is muted in a group, apart from a mute of the whole group.
-///
-/// # Errors
-/// If the store cannot be read.
-pub fn is_muted_alone(view: View<'_>, group: &GroupKey, user: &UserKey, now: Timestamp) -> Result<bool> {
-    Ok(restrictions::own_mute(view, group, user, now)?.is_some())
 }
 
 /// At most `limit` members of a group after the user `after`, in the order of their ids, and when they

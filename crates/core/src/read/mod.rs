@@ -63,8 +63,8 @@ pub(crate) use dismissals::final_dismissals;
 pub use find::{FindFrom, UsersPage, find_users};
 pub use groups::{
     Member, all_classes, all_settings, classes, dismissed, group_exists, group_name, group_or_discussion,
-    group_setting, groups_with, invitations, is_muted, is_muted_alone, meant_kind, member_setting, members,
-    members_with, muted_in_all, outlasts_room, penalties_since, slow_mode, valid_facts,
+    group_setting, groups_with, invitations, meant_kind, member_setting, members, members_with,
+    outlasts_room, penalties_since, slow_mode, valid_facts,
 };
 pub use history::{Direction, HistoryPage, history};
 pub use imported::{imported, imported_anywhere, message_id};
@@ -74,6 +74,7 @@ pub use memberships::{
 };
 pub use penalties::{Penalties, penalties};
 pub use receipts::{Readers, readers};
+pub use restrictions::{is_muted, is_muted_alone, is_muted_widely, muted_in_all};
 pub use search::readable_groups;
 pub use sent::{SentPage, recently_sent, sent_by};
 pub use settings::{Settings, conversations_with, settings};

@@ -1,59 +1,18 @@
-//! Who may reach whom: blocks, white lists and mutes. Also limits the notices that a muted user causes in a
-//! group.
-//!
-//! A user who has turned on a *white list* accepts private messages only from the users on it.
-//!
-//! These settings are *facts*: replicated values with a key. A removed fact stays in the store, without a
-//! value. The value of a mute is the time at which it ends.
+//! What blocks and mutes mean beyond messages: for groups of two, invitations and notices.
 
-use super::{View, records};
+use super::{View, restrictions};
 use crate::{
     account::deactivation,
-    log::{Fact, FactKey, GroupKey, Table},
-    model::{Flags, Kind, MessageId, Timestamp, UserId, UserKey},
+    log::{FactKey, GroupKey},
+    model::{Flags, MessageId, Timestamp, UserId, UserKey},
     refused::Refused,
     store::Result,
     time::HOUR,
 };
 use std::sync::Arc;
 
-/// What stops the private messages of one user to another.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct PrivateRestrictions {
-    /// The recipient has blocked the sender, is deactivated, or has a white list without the sender.
-    pub is_refused: bool,
-    /// The sender is muted in all private conversations.
-    pub is_muted: bool,
-}
-
-/// What stops the private messages of `from` to `to` at `now`.
-///
-/// # Errors
-/// If the store cannot be read.
-pub fn private(view: View<'_>, from: &UserKey, to: &UserKey, now: Timestamp) -> Result<PrivateRestrictions> {
-    let white_list_key = |name: &str| FactKey::Record(Table::WHITE_LISTS, to.clone(), name.into());
-    let keys = [
-        FactKey::Blocked(to.clone(), from.id().into()),
-        deactivation(to),
-        white_list_key(""),
-        FactKey::MutedInAll(Kind::Private, from.clone()),
-    ];
-    let mut facts =
-        view.store.facts_of(&keys)?.into_iter().map(|fact| fact.filter(|fact| fact.value.is_some()));
-    let [blocked, deactivated, list, muted]: [Option<Fact>; 4] =
-        std::array::from_fn(|_| facts.next().flatten());
-
-    // The record without a name says whether the white list is on.
-    let has_list = from != to && list.as_ref().and_then(records::value) == Some(true);
-    let is_refused = blocked.is_some()
-        || deactivated.is_some()
-        || (has_list && !is_set(view, &white_list_key(from.id()))?);
-    let is_muted = muted.and_then(|fact| fact.time()).is_some_and(|until| until > now);
-    Ok(PrivateRestrictions { is_refused, is_muted })
-}
-
 /// Whether a fact exists, and was not removed.
-fn is_set(view: View<'_>, key: &FactKey) -> Result<bool> {
+pub(super) fn is_set(view: View<'_>, key: &FactKey) -> Result<bool> {
     Ok(view.store.fact(key)?.is_some_and(|fact| fact.value.is_some()))
 }
 
@@ -118,26 +77,17 @@ pub fn unblocked(
 /// The result of [`unblocked`].
 pub type Unblocked = std::result::Result<Vec<Arc<str>>, Arc<str>>;
 
-/// Whether a user is muted in private conversations or in all groups at `now`. Such a user cannot reach
-/// others in new ways either.
-///
-/// # Errors
-/// If the store cannot be read.
-pub fn is_muted_widely(view: View<'_>, user: &UserKey, now: Timestamp) -> Result<bool> {
-    let keys = [Kind::Private, Kind::Group].map(|kind| FactKey::MutedInAll(kind, user.clone()));
-    Ok(view.store.facts_of(&keys)?.iter().flatten().any(|fact| fact.time().is_some_and(|until| until > now)))
-}
-
 /// Why `from` cannot add `to` to a discussion or group. Whatever stops private messages or all messages to
 /// groups also stops this.
 ///
 /// # Errors
 /// If the store cannot be read.
 pub fn invitation(view: View<'_>, from: &UserKey, to: &UserKey, now: Timestamp) -> Result<Option<Refused>> {
-    if private(view, from, to, now)?.is_refused {
+    if restrictions::is_blocked(view, from, to)? {
         return Ok(Some(Refused::Blocked { to: to.id().into() }));
     }
-    Ok(is_muted_widely(view, from, now)?.then(|| Refused::Muted { group: "new conversations".into() }))
+    Ok(restrictions::is_muted_widely(view, from, now)?
+        .then(|| Refused::Muted { group: "new conversations".into() }))
 }
 
 /// The number of notices that a muted user can cause in a group within an hour.

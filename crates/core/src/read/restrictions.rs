@@ -1,18 +1,24 @@
-//! What keeps a user from writing to a conversation, and until when.
+//! Decides what keeps a user from writing to a conversation, and until when.
 //!
-//! Bans and mutes are *facts*: replicated settings. A *discussion* is a group that its members manage, and
-//! a *hosted group* is one with an owner and managers.
+//! The replica asks [`Barriers`] before it accepts a message, and the `permission` request asks [`in_conversation`].
 //!
-//! Blocks, white lists and deactivated accounts are omitted on purpose. Otherwise, anybody could probe for
-//! them without sending anything.
+//! A [`Restriction`] can be told to the user in advance. Blocks, white lists and deactivated accounts are no
+//! restrictions. Otherwise, anybody could probe for them without sending anything.
 
-use super::{View, friends, group_setting, member_setting};
+use super::{
+    View,
+    directory::{ALL, list},
+    friends, group_setting, member_setting, permissions, records,
+};
 use crate::{
-    log::{Fact, FactKey, GroupKey, GroupSetting, MemberSetting},
+    account::deactivation,
+    log::{Fact, FactKey, GroupKey, GroupSetting, MemberSetting, Table},
     model::{Kind, Timestamp, UserKey},
+    refused::Refused,
     rights::Rule,
     store::Result,
 };
+use std::{sync::Arc, time::Duration};
 
 /// Why a user cannot write to a conversation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -75,57 +81,183 @@ impl Restriction {
     }
 
     /// The restriction from a fact whose value is its end, unless that has passed.
-    fn running(reason: Reason, fact: Option<Fact>, now: Timestamp) -> Option<Self> {
+    fn running(reason: Reason, fact: Option<&Fact>, now: Timestamp) -> Option<Self> {
         let until = fact?.time().filter(|until| *until > now)?;
         Some(Self { reason, until })
     }
 }
 
-/// What keeps `user` from writing to `other`. With `friends_only`, they have to be friends.
-///
-/// # Errors
-/// If the store cannot be read.
-pub fn in_private(
-    view: View<'_>,
-    user: &UserKey,
-    other: &UserKey,
-    friends_only: bool,
-    now: Timestamp,
-) -> Result<Option<Restriction>> {
-    if friends_only && friends::are_strangers(view, user, other)? {
-        return Ok(Some(Restriction::lasting(Reason::NotFriends)));
-    }
-    mute_in_all(view, Kind::Private, user, now)
+/// A user who wants to write to a conversation.
+#[derive(Clone, Copy)]
+pub struct Sender<'a> {
+    /// The user.
+    pub user: &'a UserKey,
+    /// Whether the user's private messages need friendship.
+    pub friends_only: bool,
+    /// The current time.
+    pub now: Timestamp,
 }
 
-/// What keeps `user` from writing to a group or discussion.
-///
-/// # Errors
-/// If the store cannot be read.
-pub fn in_group(
-    view: View<'_>,
-    group: &GroupKey,
-    user: &UserKey,
-    now: Timestamp,
-) -> Result<Option<Restriction>> {
-    if super::access(view, group, user.id())?.changes.is_member() {
-        return mute(view, group, user, now);
+/// Everything that can stop the message of a member, or a private message. The replica knows the members
+/// without a read.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Barriers {
+    /// A mute, or a missing friendship.
+    pub restriction: Option<Restriction>,
+    /// The receiver has blocked the sender, has a white list without the sender, or is deactivated.
+    pub is_blocked: bool,
+    /// A member who has blocked the sender, if only such members would be reached: in a group that [heeds
+    /// blocks](Self::heeds_blocks), or by a change of a message that is for some members.
+    pub blocker: Option<Arc<str>>,
+    /// A block stops the messages of this group while it has two members. That holds for a discussion of up
+    /// to two members, and for a group with a [subject](super::Subject).
+    pub heeds_blocks: bool,
+    /// Messages of the chatroom's members are discarded.
+    pub is_stopped: bool,
+    /// The interval of the chatroom's slow mode. Zero if it has none.
+    pub slow_mode: Duration,
+}
+
+impl Barriers {
+    /// Reads those of the conversation with the user or group `to`.
+    pub fn read(view: View<'_>, sender: Sender<'_>, kind: Kind, to: &UserKey) -> Result<Self> {
+        match kind {
+            Kind::Private => Self::in_private(view, sender, to),
+            Kind::System => {
+                let is_blocked = permissions::has_blocked(view, to, sender.user.id())?;
+                Ok(Self { is_blocked, ..Self::default() })
+            }
+            Kind::Group | Kind::Discussion | Kind::Chatroom => {
+                Self::in_group(view, sender, &GroupKey::new(kind, to.clone()))
+            }
+            Kind::CustomerService => Ok(Self::default()),
+        }
     }
-    Ok(ban(view, group, user.id(), now)?.or(Some(Restriction::lasting(Reason::NotMember))))
+
+    fn in_private(view: View<'_>, sender: Sender<'_>, to: &UserKey) -> Result<Self> {
+        let Sender { user, friends_only, now } = sender;
+        let white_list_key = |name: &str| FactKey::Record(Table::WHITE_LISTS, to.clone(), name.into());
+        let keys = [
+            FactKey::Blocked(to.clone(), user.id().into()),
+            deactivation(to),
+            white_list_key(""),
+            FactKey::MutedInAll(Kind::Private, user.clone()),
+        ];
+        let mut facts =
+            view.store.facts_of(&keys)?.into_iter().map(|fact| fact.filter(|fact| fact.value.is_some()));
+        let [block, deactivated, white_list, mute]: [Option<Fact>; 4] =
+            std::array::from_fn(|_| facts.next().flatten());
+
+        // The record without a name says whether the white list is on.
+        let has_list = user != to && white_list.as_ref().and_then(records::value) == Some(true);
+        let is_blocked = block.is_some()
+            || deactivated.is_some()
+            || (has_list && !permissions::is_set(view, &white_list_key(user.id()))?);
+
+        let restriction = if friends_only && friends::are_strangers(view, user, to)? {
+            Some(Restriction::lasting(Reason::NotFriends))
+        } else {
+            Restriction::running(Reason::Muted, mute.as_ref(), now)
+        };
+        Ok(Self { restriction, is_blocked, ..Self::default() })
+    }
+
+    fn in_group(view: View<'_>, Sender { user, now, .. }: Sender<'_>, group: &GroupKey) -> Result<Self> {
+        let restriction = mute(view, group, user, now)?;
+
+        let heeds_blocks = if group.kind == Kind::Discussion {
+            let (_, has_third_member) = super::members(view, group, "", 2)?;
+            !has_third_member
+        } else {
+            super::subject(view, group)?.is_some()
+        };
+        let blocker = if heeds_blocks { permissions::blocker_in_pair(view, group, user)? } else { None };
+
+        let is_stopped = group_setting(view, group, GroupSetting::Stopped)?.is_some();
+        let slow_mode =
+            if group.kind == Kind::Chatroom { super::slow_mode(view, group)? } else { Duration::ZERO };
+        Ok(Self { restriction, is_blocked: false, blocker, heeds_blocks, is_stopped, slow_mode })
+    }
+
+    /// Whether the receiver of a private message gets nothing from the sender, not even a read receipt.
+    #[must_use]
+    pub fn is_unreachable(&self) -> bool {
+        self.is_blocked
+            || self.restriction.is_some_and(|restriction| restriction.reason == Reason::NotFriends)
+    }
+
+    /// Whether further messages to this receiver can do without a read.
+    #[must_use]
+    pub const fn may_be_cached(&self) -> bool {
+        self.restriction.is_none()
+            && !self.is_blocked
+            && !self.is_stopped
+            // The cached permission would outlast a block.
+            && !self.heeds_blocks
+            && self.slow_mode.is_zero()
+    }
+
+    /// Why the message of a client to `to` is refused.
+    #[must_use]
+    pub fn refusal_of_client(&self, to: &Arc<str>) -> Option<Refused> {
+        if self.is_blocked {
+            return Some(Refused::Blocked { to: to.clone() });
+        }
+        if let Some(blocker) = &self.blocker {
+            return Some(Refused::Blocked { to: blocker.clone() });
+        }
+        if self.restriction?.reason == Reason::NotFriends {
+            return Some(Refused::strangers(to));
+        }
+        Some(Refused::Muted { group: to.clone() })
+    }
+
+    /// Why the message of a back end that asks for checks is refused. Mutes do not stop its private messages.
+    /// The server API makes its own check of a [blocker](Self::blocker).
+    #[must_use]
+    pub fn refusal_of_back_end(&self, kind: Kind, to: &Arc<str>) -> Option<Refused> {
+        if self.is_blocked {
+            return Some(Refused::Blocked { to: to.clone() });
+        }
+        let is_muted = kind != Kind::Private && self.restriction.is_some();
+        is_muted.then(|| Refused::Muted { group: to.clone() })
+    }
+}
+
+/// What keeps a client from writing to the user or group `to`. For a chatroom, it assumes that the client has
+/// entered, and leaves out the slow mode, whose times only the replica knows.
+pub fn in_conversation(
+    view: View<'_>,
+    sender: Sender<'_>,
+    kind: Kind,
+    to: &UserKey,
+) -> Result<Option<Restriction>> {
+    let Sender { user, now, .. } = sender;
+    let group = GroupKey::new(kind, to.clone());
+    match kind {
+        Kind::System | Kind::CustomerService => Ok(Some(Restriction::lasting(Reason::ReadOnly))),
+        Kind::Group | Kind::Discussion if !super::access(view, &group, user.id())?.changes.is_member() => {
+            Ok(ban(view, &group, user.id(), now)?.or(Some(Restriction::lasting(Reason::NotMember))))
+        }
+        Kind::Group | Kind::Discussion | Kind::Chatroom => mute(view, &group, user, now),
+        Kind::Private => Ok(Barriers::in_private(view, sender, to)?.restriction),
+    }
+}
+
+/// Whether `to` has blocked `user`, has a white list without `user`, or is deactivated.
+pub fn is_blocked(view: View<'_>, user: &UserKey, to: &UserKey) -> Result<bool> {
+    // The time matters only for mutes, so any value will do.
+    let sender = Sender { user, friends_only: false, now: Timestamp::MAX };
+    Ok(Barriers::in_private(view, sender, to)?.is_blocked)
 }
 
 /// The ban of a user from a chatroom or hosted group.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn ban(view: View<'_>, group: &GroupKey, user: &str, now: Timestamp) -> Result<Option<Restriction>> {
-    Ok(Restriction::running(Reason::Banned, member_setting(view, group, MemberSetting::Banned, user)?, now))
+    let fact = member_setting(view, group, MemberSetting::Banned, user)?;
+    Ok(Restriction::running(Reason::Banned, fact.as_ref(), now))
 }
 
 /// The mute of a user in a group or chatroom, or that of all its members, whichever ends last.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn mute(view: View<'_>, group: &GroupKey, user: &UserKey, now: Timestamp) -> Result<Option<Restriction>> {
     let own = own_mute(view, group, user, now)?;
     let of_group = is_read_only(view, group, user)?.then_some(Restriction::lasting(Reason::ReadOnly));
@@ -145,8 +277,7 @@ pub(super) fn own_mute(
     user: &UserKey,
     now: Timestamp,
 ) -> Result<Option<Restriction>> {
-    let fact = member_setting(view, group, MemberSetting::Muted, user.id())?;
-    let here = Restriction::running(Reason::Muted, fact, now);
+    let here = mute_in_one(view, group, user, now)?;
 
     // A user's mute in all groups also applies to discussions.
     let kind = if group.kind == Kind::Discussion { Kind::Group } else { group.kind };
@@ -154,8 +285,56 @@ pub(super) fn own_mute(
     Ok(Restriction::longest(here.into_iter().chain(everywhere)))
 }
 
+/// The mute of a user in this group or chatroom alone.
+pub fn mute_in_one(
+    view: View<'_>,
+    group: &GroupKey,
+    user: &UserKey,
+    now: Timestamp,
+) -> Result<Option<Restriction>> {
+    let fact = member_setting(view, group, MemberSetting::Muted, user.id())?;
+    Ok(Restriction::running(Reason::Muted, fact.as_ref(), now))
+}
+
 /// The mute of a user in all conversations of a kind.
-fn mute_in_all(view: View<'_>, kind: Kind, user: &UserKey, now: Timestamp) -> Result<Option<Restriction>> {
+pub fn mute_in_all(
+    view: View<'_>,
+    kind: Kind,
+    user: &UserKey,
+    now: Timestamp,
+) -> Result<Option<Restriction>> {
     let fact = view.store.fact(&FactKey::MutedInAll(kind, user.clone()))?;
-    Ok(Restriction::running(Reason::Muted, fact, now))
+    Ok(Restriction::running(Reason::Muted, fact.as_ref(), now))
+}
+
+/// Whether a user is muted in private conversations or in all groups at `now`. Such a user cannot reach
+/// others in new ways either.
+pub fn is_muted_widely(view: View<'_>, user: &UserKey, now: Timestamp) -> Result<bool> {
+    let keys = [Kind::Private, Kind::Group].map(|kind| FactKey::MutedInAll(kind, user.clone()));
+    Ok(view
+        .store
+        .facts_of(&keys)?
+        .iter()
+        .any(|fact| Restriction::running(Reason::Muted, fact.as_ref(), now).is_some()))
+}
+
+/// Users of an app who are muted in all groups of this kind at `now`, and until when.
+pub fn muted_in_all(view: View<'_>, app: &str, kind: Kind, now: Timestamp) -> Result<Vec<(Arc<str>, Fact)>> {
+    let in_list = |key: &FactKey| match key {
+        FactKey::MutedInAll(muted_in, user) => *muted_in == kind && user.app() == app,
+        _ => false,
+    };
+    let facts = list(view, FactKey::MutedInAll(kind, UserKey::before_all(app)), ALL, in_list)?;
+    let mutes = facts.into_iter().map(|(key, fact)| (key.user().id().into(), fact));
+    Ok(mutes.filter(|(_, fact)| Restriction::running(Reason::Muted, Some(fact), now).is_some()).collect())
+}
+
+/// Whether any mute keeps a user from sending messages to a group, including a mute of the whole group.
+pub fn is_muted(view: View<'_>, group: &GroupKey, user: &UserKey, now: Timestamp) -> Result<bool> {
+    Ok(mute(view, group, user, now)?.is_some())
+}
+
+/// Whether a user is muted in a group, apart from a mute of the whole group.
+pub fn is_muted_alone(view: View<'_>, group: &GroupKey, user: &UserKey, now: Timestamp) -> Result<bool> {
+    Ok(own_mute(view, group, user, now)?.is_some())
 }

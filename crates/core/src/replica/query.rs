@@ -18,10 +18,11 @@ use crate::{
     read::{
         Attribute, CatchUp, Memberships, Page,
         calls::{CallQuery, FoundCall},
+        restrictions::Barriers,
     },
     store::{Result, Seq, StoreError, Stored},
 };
-use std::{sync::Arc, time::Duration};
+use std::sync::Arc;
 
 /// A read.
 #[derive(Clone, Debug)]
@@ -212,22 +213,8 @@ pub struct Opened {
 /// none.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct MessageState {
-    /// The receiver has blocked the sender, has a white list without the sender, or is deactivated.
-    pub blocked: bool,
-    /// The app allows private messages only between friends, and the two users are not.
-    pub is_stranger: bool,
-    /// The sender is muted in the group, or in private conversations.
-    pub muted: bool,
-    /// A member who has blocked the sender, if only such members would be reached: in a group that [heeds
-    /// blocks](Self::heeds_blocks), or by a change of a message that is for some members.
-    pub blocker: Option<Arc<str>>,
-    /// A block stops the messages of this group while it has two members. That holds for a discussion of up
-    /// to two members, and for a group with a [subject](crate::read::Subject).
-    pub heeds_blocks: bool,
-    /// Messages of the chatroom's members are discarded.
-    pub stopped: bool,
-    /// The interval of the chatroom's slow mode. Zero if it has none.
-    pub slow_mode: Duration,
+    /// What can keep the user from writing to the conversation.
+    pub barriers: Barriers,
     /// The item of the stored message, and when it was accepted.
     pub accepted: Option<(ItemId, Timestamp)>,
     /// How the message was recalled, if it was.

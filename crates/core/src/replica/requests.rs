@@ -323,14 +323,7 @@ impl Replica {
             }
         };
 
-        // Whether further messages to this receiver can do without a read.
-        let may_cache = !state.blocked
-            && !state.is_stranger
-            && !state.muted
-            && !state.stopped
-            // The cached permission would outlast a block.
-            && !state.heeds_blocks
-            && state.slow_mode.is_zero();
+        let may_cache = state.barriers.may_be_cached();
         let finished_lookup = std::mem::replace(&mut session.lookup, Lookup::Done(state));
 
         // Cache the permission, so that the next message needs no read. Not if the user's blocks or mutes

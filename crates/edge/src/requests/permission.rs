@@ -11,7 +11,7 @@ use crate::{
 use hongyan_core::{
     log::GroupKey,
     model::{Conversation, Kind, Timestamp, UserKey},
-    read::restrictions::{self, Reason, Restriction},
+    read::restrictions::{self, Reason, Restriction, Sender},
     rights::{Action, Exhausted, Spending},
 };
 use serde_json::json;
@@ -71,26 +71,18 @@ fn response(reading: Reading, restriction: Option<Restriction>) -> Response {
 async fn of_conversation(session: &Session, kind: Kind, id: &UserKey) -> Result<Option<Restriction>> {
     let user = session.client.user.clone();
     let now = session.hub.now();
-    let group = GroupKey::new(kind, id.clone());
-
-    match kind {
-        Kind::System | Kind::CustomerService => Ok(Some(Restriction::lasting(Reason::ReadOnly))),
-        Kind::Private => {
-            let friends_only = session.needs_friendship();
-            let read = session
-                .hub
-                .read(move |view| restrictions::in_private(view, &user, &group.key, friends_only, now));
-            Ok(read.await?)
-        }
-        Kind::Group | Kind::Discussion => {
-            Ok(session.hub.read(move |view| restrictions::in_group(view, &group, &user, now)).await?)
-        }
-        Kind::Chatroom => {
-            let slow_mode = rooms::slow_mode(session, &group).await?;
-            let mute = session.hub.read(move |view| restrictions::mute(view, &group, &user, now)).await?;
-            Ok(Restriction::longest(mute.into_iter().chain(slow_mode)))
-        }
+    let friends_only = session.needs_friendship();
+    let to = id.clone();
+    let read = session.hub.read(move |view| {
+        restrictions::in_conversation(view, Sender { user: &user, friends_only, now }, kind, &to)
+    });
+    let restriction = read.await?;
+    if kind != Kind::Chatroom {
+        return Ok(restriction);
     }
+
+    let slow_mode = rooms::slow_mode(session, &GroupKey::new(kind, id.clone())).await?;
+    Ok(Restriction::longest(restriction.into_iter().chain(slow_mode)))
 }
 
 /// The daily limit that would refuse a short message.

@@ -84,7 +84,7 @@ async fn check_unmuted(session: &Session) -> Result<(), ClientError> {
 
     let user = session.client.user.clone();
     let now = session.hub.now();
-    if session.hub.read(move |view| read::permissions::is_muted_widely(view, &user, now)).await? {
+    if session.hub.read(move |view| read::is_muted_widely(view, &user, now)).await? {
         return Err(ClientError::new(Code::Muted, "a muted user cannot change his or her name"));
     }
     Ok(())

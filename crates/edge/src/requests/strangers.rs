@@ -15,7 +15,7 @@ use hongyan_core::{
     model::{Content, Flags, Kind, UserId, UserKey},
     read::{
         acquaintances::{self, Tie},
-        permissions,
+        permissions, restrictions,
     },
     replica::{Outgoing, Refused},
     rights::{Action, Rule, Spending},
@@ -51,11 +51,10 @@ pub(super) async fn introduce(session: &Session, strangers: Vec<UserKey>) -> Res
     charge_looks(session, &strangers).await?;
 
     let user = session.client.user.clone();
-    let now = session.hub.now();
     let read = session.hub.read(move |view| {
         let mut reachable = Vec::new();
         for other in strangers {
-            if !permissions::private(view, &user, &other, now)?.is_refused {
+            if !restrictions::is_blocked(view, &user, &other)? {
                 reachable.push(other);
             }
         }

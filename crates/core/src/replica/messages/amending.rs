@@ -19,7 +19,10 @@ use crate::{
     access::{Access, MAX_ID_AHEAD},
     log::{Amend, Amended, Amendment, Body, GroupKey, Item, Keys},
     model::{Conversation, Flags, Kind, Message, MessageId, Origin, Timestamp, UserId, UserKey},
-    read::{self, View},
+    read::{
+        self, View,
+        restrictions::{Reason, Restriction},
+    },
     replica::{
         Answer, Caller, MessageState, Query, Refused, Replica, Turn,
         requests::{AmendRequest, Attempt},
@@ -387,7 +390,9 @@ impl Replica {
 
         if caller.is_client() {
             // A stopped chatroom refuses amendments as if the user were muted.
-            state.muted |= state.stopped;
+            if state.barriers.is_stopped {
+                state.barriers.restriction = Some(Restriction::lasting(Reason::ReadOnly));
+            }
             if let Some(why) = self.refusal(caller, by, conversation.kind, &conversation.target, Some(&state))
             {
                 return Err(why);

@@ -35,7 +35,7 @@ impl Replica {
                 let Some(state) = state else {
                     return self.look_up(turn, caller, &mark.user, (kind, &target), id);
                 };
-                if state.blocked || state.is_stranger {
+                if state.barriers.is_unreachable() {
                     mark.newest = None;
                 }
             }

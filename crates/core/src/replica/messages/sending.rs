@@ -164,18 +164,11 @@ impl Replica {
             }
         }
 
-        match state? {
-            MessageState { blocked: true, .. } => Some(Refused::Blocked { to: to.clone() }),
-            // This does not apply to the back end. The server API makes its own check on request.
-            MessageState { blocker: Some(blocker), .. } if caller.is_client() => {
-                Some(Refused::Blocked { to: blocker.clone() })
-            }
-            MessageState { is_stranger: true, .. } => Some(Refused::strangers(to)),
-            // A back end that asks for these checks gets blocks applied to a private message, but not mutes.
-            MessageState { muted: true, .. } if kind != Kind::Private || caller.is_client() => {
-                Some(Refused::Muted { group: to.clone() })
-            }
-            _ => None,
+        let barriers = &state?.barriers;
+        if caller.is_client() {
+            barriers.refusal_of_client(to)
+        } else {
+            barriers.refusal_of_back_end(kind, to)
         }
     }
 
@@ -260,7 +253,7 @@ impl Replica {
 
         // A chatroom discards the messages of clients if it is stopped, or if they exceed its rate.
         if outgoing.kind == Kind::Chatroom && caller.is_client() {
-            let is_stopped = state.is_some_and(|state| state.stopped);
+            let is_stopped = state.is_some_and(|state| state.barriers.is_stopped);
             if is_stopped
                 || !is_status && !self.rooms.admit(turn.now, ids.conversation, user, &outgoing.class)
             {
@@ -299,8 +292,8 @@ impl Replica {
     fn slow_mode_for(&self, caller: Caller, outgoing: &Outgoing, state: &MessageState) -> Option<Duration> {
         let is_slowed =
             || self.sessions.rights(caller).is_some_and(|rights| rights.is_slowed_in(&outgoing.to));
-        let applies = !state.slow_mode.is_zero() && !outgoing.is_typing() && is_slowed();
-        applies.then_some(state.slow_mode)
+        let applies = !state.barriers.slow_mode.is_zero() && !outgoing.is_typing() && is_slowed();
+        applies.then_some(state.barriers.slow_mode)
     }
 
     /// The webhook event of a message, if a client sends it to a group or chatroom. Only these are paced.
@@ -426,7 +419,7 @@ impl Replica {
         let drops_text = match (self.refusal(caller, from, kind, to, Some(state)), state.accepted) {
             (Some(why), None) => return Err(why),
             (Some(_), Some(_)) => true,
-            (None, _) => state.stopped,
+            (None, _) => state.barriers.is_stopped,
         };
 
         // All members of a room get a recall, so that of an unknown message counts towards the room's rate.

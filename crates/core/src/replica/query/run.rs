@@ -13,7 +13,11 @@ use crate::{
     account,
     log::{Amended, ConversationSetting, Fact, FactKey, FactValue, GroupKey, GroupSetting, Vector},
     model::{Conversation, ConversationId, Flags, Kind, MessageId, Timestamp, UserId, UserKey},
-    read::{self, Attribute, CatchUp, GroupLimits, Page, View, calls::CallQuery},
+    read::{
+        self, Attribute, CatchUp, GroupLimits, Page, View,
+        calls::CallQuery,
+        restrictions::{Barriers, Sender},
+    },
     replica::{Caller, Target, Welcome, target},
     store::{Result, ScanOrder},
     time::{self, HOUR},
@@ -124,8 +128,7 @@ struct MessageLookup<'a> {
 impl MessageLookup<'_> {
     /// Whether the user may write to the conversation, and what is stored of the message.
     fn state(&self, view: View<'_>) -> Result<MessageState> {
-        let mut state = MessageState::default();
-        self.read_restrictions(view, &mut state)?;
+        let mut state = MessageState { barriers: self.barriers(view)?, ..MessageState::default() };
         self.read_stored(view, &mut state)?;
 
         let receivers = state.only.clone();
@@ -150,64 +153,22 @@ impl MessageLookup<'_> {
 
     /// Fills in whether a change of a message that only `audience` sees would reach nobody but blockers.
     fn read_blocker(&self, view: View<'_>, audience: &[Arc<str>], state: &mut MessageState) -> Result<()> {
-        if audience.is_empty() || state.blocker.is_some() {
+        if audience.is_empty() || state.barriers.blocker.is_some() {
             return Ok(());
         }
         let Ok(group) = self.from.sibling(self.to) else { return Ok(()) };
 
         let group = GroupKey::new(self.kind, group);
-        state.blocker = read::permissions::unblocked(view, &group, self.from, audience)?.err();
+        state.barriers.blocker = read::permissions::unblocked(view, &group, self.from, audience)?.err();
         Ok(())
     }
 
-    /// Fills in what can keep the user from writing to the conversation, such as blocks and mutes.
-    fn read_restrictions(&self, view: View<'_>, state: &mut MessageState) -> Result<()> {
-        let Self { from, kind, now, .. } = *self;
+    /// What can keep the user from writing to the conversation, such as blocks and mutes.
+    fn barriers(&self, view: View<'_>) -> Result<Barriers> {
         // `sibling` makes a key in the sender's app. Groups have the same type of key as users.
-        let Ok(to) = from.sibling(self.to) else { return Ok(()) };
-
-        match kind {
-            Kind::Private => {
-                let restrictions = read::permissions::private(view, from, &to, now)?;
-                state.blocked = restrictions.is_refused;
-                state.muted = restrictions.is_muted;
-                state.is_stranger = self.friends_only && read::friends::are_strangers(view, from, &to)?;
-            }
-            Kind::System => {
-                let fact = view.store.fact(&FactKey::Blocked(to, from.id().into()))?;
-                state.blocked = fact.is_some_and(|fact| fact.value.is_some());
-            }
-            Kind::Group | Kind::Discussion | Kind::Chatroom => {
-                self.read_group_restrictions(view, &GroupKey::new(kind, to), state)?;
-            }
-            Kind::CustomerService => {}
-        }
-        Ok(())
-    }
-
-    fn read_group_restrictions(
-        &self,
-        view: View<'_>,
-        group: &GroupKey,
-        state: &mut MessageState,
-    ) -> Result<()> {
-        state.muted = read::is_muted(view, group, self.from, self.now)?;
-
-        state.heeds_blocks = if self.kind == Kind::Discussion {
-            let (_, has_third_member) = read::members(view, group, "", 2)?;
-            !has_third_member
-        } else {
-            read::subject(view, group)?.is_some()
-        };
-        if state.heeds_blocks {
-            state.blocker = read::permissions::blocker_in_pair(view, group, self.from)?;
-        }
-
-        state.stopped = read::group_setting(view, group, GroupSetting::Stopped)?.is_some();
-        if self.kind == Kind::Chatroom {
-            state.slow_mode = read::slow_mode(view, group)?;
-        }
-        Ok(())
+        let Ok(to) = self.from.sibling(self.to) else { return Ok(Barriers::default()) };
+        let sender = Sender { user: self.from, friends_only: self.friends_only, now: self.now };
+        Barriers::read(view, sender, self.kind, &to)
     }
 
     /// Fills in what has happened to the message, if the user has sent it before.
@@ -251,9 +212,8 @@ fn call_state(view: View<'_>, query: &CallQuery) -> Result<MessageState> {
         friends_only: *friends_only,
     };
 
-    let mut state = MessageState { call: Some(Box::new(query.read(view)?)), ..MessageState::default() };
-    lookup.read_restrictions(view, &mut state)?;
-    Ok(state)
+    let call = Some(Box::new(query.read(view)?));
+    Ok(MessageState { call, barriers: lookup.barriers(view)?, ..MessageState::default() })
 }
 
 /// The attributes of a chatroom that end because `user` has left it at the time `left`.
