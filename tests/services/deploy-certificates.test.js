@@ -14,11 +14,7 @@ test('files in all usual forms pass the check, and clients get the whole chain',
   const both = (change) => [change(own + ca), change(key)];
   const forms = {
     'byte order marks': [BOM + own + BOM + ca, BOM + key],
-    'joined without a line end': [own.trim() + ca, key],
     'UTF-16 with CRLF': both((text) => Buffer.from(BOM + text.replaceAll('\n', '\r\n'), 'utf16le')),
-    'indented': both((text) => text.replace(/^/gm, '\u00a0 ')),
-    'one line': both((text) => text.replaceAll('\n', ' ')),
-    'copied from JSON': both((text) => JSON.stringify(text)),
     'one file with comments': both(() =>
       Buffer.concat([Buffer.from([0x23, 0xd6, 0xa4, 10]), Buffer.from(`${key}subject=own\n${own}\n${ca}`)]),
     ),
@@ -55,11 +51,17 @@ test('check and serve name the same cause for files that cannot be used', async 
     [own, machine.openssl('pkey -in own.key -pubout'), /but a public key/],
     [own, machine.openssl('genrsa 1024'), /kind of key is not supported/],
     [own, key + machine.read('other.key'), /several private keys/],
-    [own + ca.slice(0, 200), key, /block in line \d\d is cut off/],
+    [own + ca.slice(0, 200), key, /is cut off or damaged/],
+    [own.trim() + ca, key, /lines of their own/],
+    [own + ca.replace(/^/gm, '\u00a0 '), key, /without indentation/],
+    [own + ca.replaceAll('\n', ' '), key, /lines of their own/],
+    [own, JSON.stringify(key), /lines of their own/],
+    [own, withoutLine(key, 2), /is cut off or damaged/],
     [own + withoutLine(ca, 0), key, /is cut off or damaged/],
     [own + withoutLine(ca, 3), key, /is cut off or damaged/],
     [machine.openssl('req -new -key own.key -subj /CN=own'), key, /a request for a certificate/],
     [machine.openssl('pkcs12 -export -in own.pem -inkey own.key -passout pass:word'), key, /PKCS #12/],
+    [own, machine.openssl('pkcs12 -export -in own.pem -inkey own.key -passout pass:word'), /PKCS #12/],
   ];
   for (const [chain, secret, cause] of cases) {
     machine.write('chain', chain);

@@ -1,21 +1,21 @@
-//! Reads certificates, private keys and other text files in the forms in which people save them.
-//!
-//! Accepted are byte order marks, UTF-16, any line ends, indented or joined PEM blocks, text between blocks,
-//! `\n` written as two characters, and DER. [`Verifier`] accepts the certificates that people create for
-//! their own servers.
+//! Reads certificates and private keys in PEM or DER, and other text files. [`Verifier`] accepts the
+//! certificates that people create for their own servers.
 //!
 //! Invariants: a damaged block is an error and is never skipped. Errors contain neither the path nor the
 //! content of a file.
 
-mod blocks;
 mod text;
 mod verifier;
 
-pub use text::{decode_text, describe_io, read_text};
+pub use text::{describe_io, read_text};
 pub use verifier::{Verification, Verifier};
 
-use rustls::pki_types::{CertificateDer, PrivateKeyDer};
+use rustls::pki_types::{
+    CertificateDer, PrivateKeyDer,
+    pem::{PemObject, SectionKind},
+};
 use std::{io, path::Path};
+use x509_parser::asn1_rs::{Any, FromDer as _};
 
 /// Why a file cannot be used. Callers add the configuration key and the path.
 #[derive(Debug, thiserror::Error)]
@@ -30,9 +30,12 @@ pub enum Error {
     /// The file contains at most white space.
     #[error("the file is empty")]
     Empty,
-    /// The PEM block that begins in this line is incomplete or has invalid characters.
-    #[error("the PEM block in line {0} is cut off or damaged. Copy the file again")]
-    Damaged(usize),
+    /// A PEM block is incomplete, has invalid characters, or has an unknown label.
+    #[error(
+        "a PEM block is cut off or damaged, or its kind is not supported. -----BEGIN and -----END have to \
+         be on lines of their own, without indentation"
+    )]
+    Damaged,
     /// The key needs a password.
     #[error("the private key is encrypted. Remove its password: openssl pkey -in FILE -out NEW-FILE")]
     Encrypted,
@@ -50,52 +53,88 @@ pub enum Error {
 }
 
 /// Reads all certificates of a file, in their order. There is at least one.
-///
-/// # Errors
-/// If the file cannot be read, is damaged, or contains no certificate.
 pub fn certificates(path: &Path) -> Result<Vec<CertificateDer<'static>>, Error> {
     parse_certificates(&std::fs::read(path).map_err(Error::Io)?)
 }
 
-/// Reads the private key of a file, which can also contain certificates.
-///
-/// # Errors
-/// If the file cannot be read, is damaged, or does not contain exactly one unencrypted key.
+/// Reads the only private key of a file, which can also contain certificates.
 pub fn private_key(path: &Path) -> Result<PrivateKeyDer<'static>, Error> {
     parse_private_key(&std::fs::read(path).map_err(Error::Io)?)
 }
 
 /// Like [`certificates`], for the content of a file.
-///
-/// # Errors
-/// See [`certificates`].
 pub fn parse_certificates(bytes: &[u8]) -> Result<Vec<CertificateDer<'static>>, Error> {
-    let blocks = blocks::split(bytes)?;
-    let certificates = blocks.iter().filter(|block| block.is_certificate());
-    let certificates: Vec<_> =
-        certificates.map(|block| block.der().map(CertificateDer::from)).collect::<Result<_, _>>()?;
+    if is_whole(bytes) && x509_parser::parse_x509_certificate(bytes).is_ok() {
+        return Ok(vec![bytes.to_vec().into()]);
+    }
+
+    let certificates = blocks::<CertificateDer<'static>>(bytes, "CERTIFICATE")?;
     if certificates.is_empty() {
-        return Err(Error::Missing { wanted: "certificate", found: blocks::describe(&blocks) });
+        return Err(Error::Missing { wanted: "certificate", found: describe(bytes) });
+    }
+    if !certificates.iter().all(|certificate| is_whole(certificate)) {
+        return Err(Error::Damaged);
     }
     Ok(certificates)
 }
 
 /// Like [`private_key`], for the content of a file.
-///
-/// # Errors
-/// See [`private_key`].
 pub fn parse_private_key(bytes: &[u8]) -> Result<PrivateKeyDer<'static>, Error> {
-    let blocks = blocks::split(bytes)?;
-    let mut keys = blocks.iter().filter(|block| block.is_key());
-    let Some(key) = keys.next() else {
-        return Err(Error::Missing { wanted: "private key", found: blocks::describe(&blocks) });
-    };
-    if keys.next().is_some() {
-        return Err(Error::SeveralKeys);
+    if is_whole(bytes)
+        && !is_pkcs12(bytes)
+        && let Ok(key) = PrivateKeyDer::try_from(bytes)
+    {
+        return Ok(key.clone_key());
     }
-    if key.is_encrypted() {
-        return Err(Error::Encrypted);
+
+    match &blocks::<PrivateKeyDer<'static>>(bytes, "PRIVATE KEY")?[..] {
+        [] => Err(Error::Missing { wanted: "private key", found: describe(bytes) }),
+        [key] if !is_whole(key.secret_der()) => Err(Error::Damaged),
+        // The content decides the format, because people edit the label to satisfy other programs.
+        [key] => PrivateKeyDer::try_from(key.secret_der().to_vec()).map_err(|_| Error::Damaged),
+        _ => Err(Error::SeveralKeys),
     }
-    // The content decides the format, because people edit the label to satisfy other programs.
-    PrivateKeyDer::try_from(key.der()?).map_err(|_| Error::Damaged(key.line))
+}
+
+/// The PEM blocks whose label ends with `label`.
+fn blocks<T: PemObject>(bytes: &[u8], label: &str) -> Result<Vec<T>, Error> {
+    // Text between blocks can have any encoding. Files that were joined have several byte order marks.
+    let text = encoding_rs::UTF_8.decode(bytes).0.replace('\u{feff}', "");
+    if text.trim().is_empty() {
+        return Err(Error::Empty);
+    }
+
+    // The parser skips a block whose first line it does not recognise.
+    let markers = text.matches(&format!("{label}-----")).count();
+    match T::pem_slice_iter(text.as_bytes()).collect::<Result<Vec<_>, _>>() {
+        Ok(blocks) if markers == 2 * blocks.len() => Ok(blocks),
+        _ if text.contains("ENCRYPTED") => Err(Error::Encrypted),
+        _ => Err(Error::Damaged),
+    }
+}
+
+/// Whether the bytes are exactly one value in DER. Its declared length reveals a lost or repeated line.
+fn is_whole(der: &[u8]) -> bool {
+    Any::from_der(der).is_ok_and(|(rest, _)| rest.is_empty())
+}
+
+/// PKCS #12 begins like a key in PKCS #8, but with the version 3.
+const fn is_pkcs12(der: &[u8]) -> bool {
+    matches!(der, [0x30, 0x82, _, _, 0x02, 0x01, 0x03, ..])
+}
+
+/// What a file contains, for an error that begins with "the file contains no …, but".
+fn describe(bytes: &[u8]) -> &'static str {
+    match <(SectionKind, Vec<u8>)>::from_pem_slice(bytes).map(|(kind, _)| kind) {
+        Ok(SectionKind::Certificate) => "a certificate. Are the files swapped?",
+        Ok(SectionKind::PrivateKey | SectionKind::RsaPrivateKey | SectionKind::EcPrivateKey) => {
+            "a private key. Are the files swapped?"
+        }
+        Ok(SectionKind::Csr) => "a request for a certificate. Use the file that the authority has issued",
+        Ok(SectionKind::PublicKey) => "a public key",
+        _ if is_pkcs12(bytes) => {
+            "a PKCS #12 archive. Convert it: openssl pkcs12 -nodes -in FILE -out NEW-FILE"
+        }
+        _ => "other data. Convert a PKCS #7 bundle with: openssl pkcs7 -print_certs -in FILE -out NEW-FILE",
+    }
 }

@@ -5,33 +5,14 @@ use std::{io, path::Path};
 
 /// Reads a text file in UTF-8, or in UTF-16 with a byte order mark, as PowerShell writes it. The mark is
 /// removed.
-///
-/// # Errors
-/// If the file cannot be read or has another encoding.
 pub fn read_text(path: &Path) -> Result<String, Error> {
-    decode_text(&std::fs::read(path).map_err(Error::Io)?)
-}
-
-/// Like [`read_text`], for the content of a file.
-///
-/// # Errors
-/// If the content has another encoding.
-pub fn decode_text(bytes: &[u8]) -> Result<String, Error> {
-    let utf16 = |rest: &[u8], unit: fn([u8; 2]) -> u16| {
-        let units: Vec<u16> = rest.as_chunks::<2>().0.iter().map(|pair| unit(*pair)).collect();
-        String::from_utf16(&units).map_err(|_| Error::Encoding(1))
-    };
-    match bytes {
-        [0xff, 0xfe, rest @ ..] => utf16(rest, u16::from_le_bytes),
-        [0xfe, 0xff, rest @ ..] => utf16(rest, u16::from_be_bytes),
-        _ => match str::from_utf8(bytes) {
-            Ok(text) => Ok(text.trim_start_matches('\u{feff}').to_owned()),
-            Err(error) => {
-                let line = bytes[..error.valid_up_to()].split(|b| *b == b'\n').count();
-                Err(Error::Encoding(line))
-            }
-        },
+    let bytes = std::fs::read(path).map_err(Error::Io)?;
+    let (text, _, is_malformed) = encoding_rs::UTF_8.decode(&bytes);
+    if is_malformed {
+        let valid_lines = text.lines().take_while(|line| !line.contains(char::REPLACEMENT_CHARACTER));
+        return Err(Error::Encoding(valid_lines.count() + 1));
     }
+    Ok(text.into_owned())
 }
 
 /// The text of an error of a file. If a permission is missing, it names the user and group of this process,
