@@ -35,21 +35,21 @@ describe('keys and names', { concurrency: true }, () => {
     await assertContent((await bo.find(b)).url, 'of bo');
   });
 
-  test('a file keeps its name in the forms of .NET and of Windows', async (t) => {
+  test('a file keeps its name in the forms of .NET, and a name in an unknown encoding is refused', async (t) => {
     const node = await startNode(t);
     const name = '年度报告.txt';
     const [word, extended] = [
       `filename="=?utf-8?B?${Buffer.from(name).toString('base64')}?="`,
       `filename*=utf-8''${encodeURIComponent(name)}`,
     ];
-    for (const parameters of [
-      `${word}; ${extended}`,
-      word,
-      extended,
-      Buffer.from('filename="\xc4\xea\xb6\xc8\xb1\xa8\xb8\xe6.txt"', 'latin1'),
-    ]) {
+    const upload = (parameters) => {
       const parts = ['--b\r\nContent-Disposition: form-data; name=file; ', parameters, '\r\n\r\nhello\r\n--b--\r\n'];
-      const file = await apiUpload(node, {}, new Blob(parts, { type: 'multipart/form-data; boundary="b"' }));
+      return apiUpload(node, {}, new Blob(parts, { type: 'multipart/form-data; boundary="b"' }));
+    };
+    const refused = await upload(Buffer.from('filename="\xc4\xea\xb6\xc8\xb1\xa8\xb8\xe6.txt"', 'latin1'));
+    assert.match(refused.errorMessage, /filename is not UTF-8/);
+    for (const parameters of [`${word}; ${extended}`, word, extended, "filename*=gbk''%C4%EA%B6%C8%B1%A8%B8%E6.txt"]) {
+      const file = await upload(parameters);
       assert.equal(file.name, name, `${parameters}`);
       assert.ok((await download(file.url)).headers.get('content-disposition').endsWith(encodeURIComponent(name)));
     }

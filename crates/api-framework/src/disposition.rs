@@ -5,18 +5,19 @@
 //! | `filename="年报.txt"`, with `%22` or `\"` for a quotation mark | browsers, curl |
 //! | `filename*=utf-8''%E5%B9%B4…` (RFC 8187) | .NET, older versions of Python's urllib3 |
 //! | `filename="=?utf-8?B?5bm0…?="` (RFC 2047) | .NET |
-//! | the bytes of the system's character set | programs on Windows |
 
 use base64::{Engine as _, engine::general_purpose::STANDARD_NO_PAD};
-use encoding_rs::{Encoding, GBK, WINDOWS_1252};
+use encoding_rs::Encoding;
 use percent_encoding::percent_decode;
+use std::str::Utf8Error;
 
 /// Returns the file name in a header value, or `None` if the part is not a file.
-#[must_use]
-pub fn file_name(header: &[u8]) -> Option<String> {
-    let plain =
-        || Some(decode_words(&decode_unlabelled(&parameter(header, "filename")?)).replace("%22", "\""));
-    parameter(header, "filename*").and_then(|value| decode_extended(&value)).or_else(plain)
+pub fn file_name(header: &[u8]) -> Result<Option<String>, Utf8Error> {
+    if let Some(name) = parameter(header, "filename*").and_then(|value| decode_extended(&value)) {
+        return Ok(Some(name));
+    }
+    let Some(name) = parameter(header, "filename") else { return Ok(None) };
+    Ok(Some(decode_words(str::from_utf8(&name)?).replace("%22", "\"")))
 }
 
 /// Decodes a text that consists of encoded words (RFC 2047). Any other text stays as it is.
@@ -49,22 +50,6 @@ fn decode_extended(value: &[u8]) -> Option<String> {
 
 fn decode(encoding: &'static Encoding, bytes: &[u8]) -> Option<String> {
     encoding.decode_without_bom_handling_and_without_replacement(bytes).map(Into::into)
-}
-
-/// Decodes bytes whose character set is not named: as UTF-8, else as GBK, else as Windows-1252.
-///
-/// In GBK, common characters are pairs of bytes outside of ASCII. In Windows-1252, accented letters mostly
-/// stand alone. So the bytes count as GBK if each run of non-ASCII bytes has an even length.
-fn decode_unlabelled(bytes: &[u8]) -> String {
-    if let Ok(text) = std::str::from_utf8(bytes) {
-        return text.to_owned();
-    }
-
-    let has_pairs = bytes.split(u8::is_ascii).all(|run| run.len() % 2 == 0);
-    if has_pairs && let Some(text) = decode(GBK, bytes) {
-        return text;
-    }
-    decode(WINDOWS_1252, bytes).unwrap_or_default()
 }
 
 /// The value of a parameter, without its quotation marks.
@@ -115,23 +100,22 @@ mod tests {
             (br#"filename="=?GB2312?Q?=C4=EA?= =?utf-8?q?=E6=8A=A5_5%41.txt?=""#, "年报 5%41.txt"),
             (br#"filename="__.txt"; filename*=UTF-8'zh'%E5%B9%B4%E6%8A%A5.txt"#, "年报.txt"),
             (br#"filename*=unknown''a; FileName = b.txt ; size=1"#, "b.txt"),
-            (b"filename=\"\xc4\xea\xb1\xa8.txt\"", "年报.txt"),
-            (b"filename=\"M\xfcller.txt\"", "Müller.txt"),
             (br#"filename="a %22b\" c\d; filename*=utf-8''e""#, r#"a "b" c\d; filename*=utf-8''e"#),
             (br#"filename="=?utf-8?B?!?= 100%25.txt""#, "=?utf-8?B?!?= 100%25.txt"),
             (br#"filename="""#, ""),
         ] {
             let header = [b"form-data; name=file; ", parameters].concat();
-            assert_eq!(file_name(&header).as_deref(), Some(expected));
+            assert_eq!(file_name(&header).unwrap().as_deref(), Some(expected));
         }
-        assert_eq!(file_name(br#"form-data; name="a; filename=b""#), None);
+        assert_eq!(file_name(br#"form-data; name="a; filename=b""#), Ok(None));
+        assert!(file_name(b"form-data; filename=\"M\xfcller.txt\"").is_err());
     }
 
     proptest! {
         #[test]
         fn a_quoted_name_follows_any_other_parameter(other in "[ -!#-\\[\\]-~]{0,20}", name in "[a-z;= '*年]{0,20}") {
             let header = format!("form-data; name=\"{other}\"; filename=\"{name}\"");
-            prop_assert_eq!(file_name(header.as_bytes()), Some(name));
+            prop_assert_eq!(file_name(header.as_bytes()), Ok(Some(name)));
         }
     }
 }

@@ -165,7 +165,8 @@ impl ApiError {
     /// `field` is not valid in the character set of the request.
     #[must_use]
     pub(crate) fn not_text(field: &str) -> Self {
-        Self::parameter(field, "is not UTF-8, or not valid in the charset that Content-Type names")
+        let why = "is not UTF-8, or not in the charset that Content-Type names. ISO-8859-1 counts as UTF-8";
+        Self::parameter(field, why)
     }
 
     /// `field` is not a valid id.

@@ -36,8 +36,8 @@ const INTRODUCTION: &str = "Your back end uses this API to register users, get t
 
 const ABOUT_REQUESTS: &str = "Calls are `POST` requests. The parameters are a form, a multipart form or a \
     JSON object, and can also be in the query. The character set is UTF-8, unless `Content-Type` names \
-    another one, such as `charset=GBK`. With `.xml` instead of `.json`, the response is XML. When a call \
-    returns `\"code\":200`, its changes are on disk.\n\n\
+    another one, such as `charset=GBK`. ISO-8859-1 and Windows-1252 count as UTF-8. With `.xml` instead \
+    of `.json`, the response is XML. When a call returns `\"code\":200`, its changes are on disk.\n\n\
     A list is a repeated parameter (`userId=a&userId=b`, also with `userId[]` or `userId[0]`), or a JSON \
     list. Commas do not separate ids. A parameter that is not a list is refused if it has several values. \
     Empty parameters count as missing. Unknown ones are ignored.\n\n\

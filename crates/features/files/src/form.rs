@@ -53,8 +53,14 @@ async fn read_text(bytes: &mut Source<'_>) -> Result<String> {
 }
 
 /// The name that a field of a form gives its file.
-fn file_name(field: &multer::Field<'_>) -> Option<String> {
-    disposition::file_name(field.headers().get(header::CONTENT_DISPOSITION)?.as_bytes())
+fn file_name(field: &multer::Field<'_>) -> Result<Option<String>> {
+    let Some(header) = field.headers().get(header::CONTENT_DISPOSITION) else { return Ok(None) };
+    disposition::file_name(header.as_bytes()).map_err(|_| {
+        FileError::new(
+            Code::BadRequest,
+            "filename is not UTF-8. Convert it, or name its charset in filename*",
+        )
+    })
 }
 
 impl Files {
@@ -142,7 +148,7 @@ impl Files {
             };
 
             let name = field.name().unwrap_or_default().to_owned();
-            let file_name = file_name(&field);
+            let file_name = file_name(&field)?;
             let mut bytes = field.map(|chunk| chunk.map_err(malformed)).fuse().boxed();
 
             let is_text = name != "file" && file_name.is_none();
