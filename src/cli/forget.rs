@@ -25,7 +25,6 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
     let nodes = arguments.nodes.join(", ");
     match response.status {
         200 => {}
-        404 => bail!("cannot forget {nodes}: the node at {address} runs an older version. Upgrade it first"),
         _ => bail!("cannot forget {nodes}: {}", response.body.trim()),
     }
 

@@ -99,12 +99,11 @@ pub(super) fn check_identity(Loaded { config, origins, .. }: &Loaded) -> anyhow:
         return Ok(());
     }
 
-    let directory = identity.data.map(|data| format!(", with the data directory {}", data.display()));
     bail!(
-        "the node at {address} is not that of this configuration: it is {}{}. \
+        "the node at {address} is not that of this configuration: it is {}, with the data directory {}. \
          To use it, add --admin-listen {address}",
         identity.node,
-        directory.unwrap_or_default()
+        identity.data.display()
     )
 }
 
@@ -112,7 +111,7 @@ pub(super) fn check_identity(Loaded { config, origins, .. }: &Loaded) -> anyhow:
 #[derive(Deserialize)]
 struct Identity {
     node: String,
-    data: Option<PathBuf>,
+    data: PathBuf,
 }
 
 impl Identity {
@@ -123,9 +122,7 @@ impl Identity {
     /// Whether this node may be the one that uses the data directory `data`.
     fn may_use(&self, data: &Path) -> bool {
         let store = DataDirectory::new(data).store();
-        let has_store = hongyan_store::exists(&store);
-        // Version 0.3 does not report its directory. Only a store that nobody has open rules it out.
-        let Some(own) = &self.data else { return !has_store || hongyan_store::is_open(&store) };
+        let own = &self.data;
         // `data` can be relative to the node's working directory. If it leads to no store from here, it is
         // enough that the node's path ends with it.
         let end =
@@ -159,7 +156,7 @@ pub(super) fn post(
 /// user cannot read it there. A file with another address is ignored, so a token goes only to its own node.
 pub(super) fn access_of_node(address: SocketAddr) -> Option<Access> {
     let identity: Identity = serde_json::from_str(&http::get(address, "/status").ok()?.body).ok()?;
-    let access = Access::read(&identity.data?).ok()??;
+    let access = Access::read(&identity.data).ok()??;
     (http::connect_address(access.address) == address).then_some(access)
 }
 
@@ -234,11 +231,7 @@ fn run_within<T: DeserializeOwned>(
     }
     match serde_json::from_str::<Error>(&response.body) {
         Ok(error) if error.code == Code::Invalid => bail!(UsageError(error.message)),
-        Ok(error) if error.code == Code::NotFound && name.starts_with("nodes.") => {
-            bail!("the node runs an older version. Upgrade and restart it first")
-        }
         Ok(error) => bail!(error),
-        Err(_) if response.status == 404 => bail!("the node runs an older version. Upgrade it first"),
         Err(_) => bail!(no_node(config)),
     }
 }
@@ -311,7 +304,7 @@ mod tests {
 
     #[test]
     fn a_node_has_to_have_the_name_and_the_directory_of_the_configuration() {
-        let found = Identity { node: "eu".into(), data: Some("/srv/eu/data".into()) };
+        let found = Identity { node: "eu".into(), data: "/srv/eu/data".into() };
         for (name, data, matches) in [
             (Some("eu"), None, true),
             (Some("us"), None, false),

@@ -42,7 +42,6 @@ pub(super) fn run(command: &Command, config: &Config) -> anyhow::Result<()> {
     let response = operator::post_to(config, address, Some(TIMEOUT), &path)?;
     let tested: Vec<Tested> = match response.status {
         200 => serde_json::from_str(&response.body).context(operator::INVALID_RESPONSE)?,
-        404 => bail!("the node at {address} runs an older version. Upgrade it first"),
         _ => bail!("cannot send the notification: {}", response.body.trim()),
     };
 

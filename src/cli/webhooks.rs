@@ -74,7 +74,6 @@ fn fetch(address: SocketAddr) -> anyhow::Result<Listing> {
             .with_context(|| super::operator::unreachable(address))?;
         match response.status {
             200 => {}
-            404 => bail!("the node at {address} runs an older version. Upgrade it first"),
             _ => bail!("cannot list the webhooks: {}", response.body.trim()),
         }
 

@@ -109,7 +109,7 @@ impl Clocks {
         }
     }
 
-    /// The answer of a node. Nodes of release 0.4 give none.
+    /// The answer of a node, unless it is late.
     async fn ask(&self, node: NodeId) -> Option<(NodeId, Sample)> {
         let asked = Instant::now();
         let reading = self.calls.call(node, Service::Clock, &(), TIMEOUT).await.ok()?;

@@ -12,10 +12,7 @@ use axum::{
     http::StatusCode,
     routing::post,
 };
-use hongyan_admin::{
-    Actor, Code, Console, Error,
-    answers::{ExportPage, Lines},
-};
+use hongyan_admin::{Actor, Code, Console, Error, answers::Lines};
 use hongyan_api_framework::body::{Encoding, decode};
 use serde_json::{Value, json};
 use std::{borrow::Cow, sync::Arc};
@@ -65,43 +62,20 @@ async fn run_command(
     name: &str,
     body: &[u8],
 ) -> anyhow::Result<String> {
-    let app = field(body, "app")?;
-    let user = field(body, "user")?;
-    let force = field(body, "force")?.is_some();
-
     match name {
         "why" => {
+            let app = field(body, "app")?;
+            let user = field(body, "user")?;
             let arguments = json!({ "app": app, "user": user, "message": field(body, "message")? });
             lines_text(console.command(actor, "why", arguments).await?)
         }
         "purge" => lines_text(console.command(actor, "purge", json!({})).await?),
-        "erase" | "export" if user.is_none() => bail!("--user is missing"),
-        "erase" => {
-            console
-                .command(actor, "users.erase", json!({ "app": app, "user": user, "force": force }))
-                .await?;
-            Ok(String::new())
-        }
-        "export" => {
-            let after = field(body, "page")?;
-            let arguments =
-                json!({ "app": app, "user": user, "force": force, "after": after, "lines": true });
-            export_text(console.command(actor, "users.export", arguments).await?)
-        }
         _ => bail!("unknown command"),
     }
 }
 
 fn lines_text(answer: Value) -> anyhow::Result<String> {
     let Lines { lines } = serde_json::from_value(answer)?;
-    Ok(lines.join("\n"))
-}
-
-/// The first line is the token of the next page, and each further line is an item.
-fn export_text(answer: Value) -> anyhow::Result<String> {
-    let page: ExportPage = serde_json::from_value(answer)?;
-    let mut lines = vec![page.next.as_deref().unwrap_or_default()];
-    lines.extend(page.items.iter().filter_map(Value::as_str));
     Ok(lines.join("\n"))
 }
 

@@ -205,7 +205,7 @@ test('why names nodes, devices, read state and refusals, but no content', async 
   assert.match(await why('--user', 'eve'), /refused on east: .* 3×: not_member: the user is not a member of other/);
   assert.match(await why('01KBK3YZP8W2Q5T7M9RXA4C6EH'), /east does not have it[^]*A broadcast has another id/);
   assert.match((await hongyan(south, 'why', 'nonsense')).err, /is not a ULID.* no imported message/);
-  assert.equal((await fetch(`${south.admin}/commands/erase`, { method: 'POST', body: 'user=eve' })).status, 403);
+  assert.equal((await fetch(`${south.admin}/commands/why`, { method: 'POST', body: 'user=eve' })).status, 403);
 
   await west.kill();
   await until(async () => /does not answer/.test(await why(sent.id)));

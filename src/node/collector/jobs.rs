@@ -35,8 +35,8 @@ pub(super) fn problems(job: &JobStatus, node: &str, now: Timestamp) -> Vec<Probl
     job.troubles(now).into_iter().filter(|trouble| !is_repeated(trouble)).map(describe).collect()
 }
 
-/// The problem for a job whose failure has a kind and a text of its own, which earlier releases have used,
-/// too. `None` for all other jobs.
+/// The problem for a job whose failure has a kind and a text of its own.
+/// `None` for all other jobs.
 fn special_failure(name: &str, node: &str, why: &str) -> Option<Problem> {
     let (kind, text) = match name {
         "scrub" => (Kind::Damaged, format!("{node} cannot check its store for damage: {why}")),

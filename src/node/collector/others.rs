@@ -6,10 +6,7 @@ use super::Collector;
 use crate::node::status::{State, Status};
 use futures_util::future::join_all;
 use hongyan_admin::{Node as _, REPORT};
-use hongyan_hub::{
-    peer_calls::CallError,
-    problems::{Kind, Problem},
-};
+use hongyan_hub::problems::{Kind, Problem};
 use hongyan_upkeep::incomplete;
 use serde::Deserialize;
 use std::time::Duration;
@@ -36,13 +33,9 @@ fn needs_restart(node: &str, key: &str) -> String {
     format!("{key} was changed on {node}, and takes effect after a restart")
 }
 
-/// The node at the other end of a link that is missing. Nodes of release 0.4 name it only in the text.
+/// The node at the other end of a link that is missing.
 fn unreachable_peer(problem: &Problem) -> Option<&str> {
-    if problem.kind != Kind::NoLink {
-        return None;
-    }
-    let in_text = || problem.text.strip_prefix("no link to ")?.split_once(": ").map(|(peer, _)| peer);
-    problem.peer.as_deref().or_else(in_text)
+    problem.peer.as_deref().filter(|_| problem.kind == Kind::NoLink)
 }
 
 /// Whether one of this node's `own` problems already says what another node reports.
@@ -108,8 +101,8 @@ impl Collector {
 
         for (peer, answer) in peers.into_iter().zip(answers) {
             let name = self.name(peer);
-            // An older version cannot answer, and a link that has just ended is a problem of its own.
-            if answer == Err(CallError::UnknownService) || !status.is_linked(&name) {
+            // A link that has just ended is a problem of its own.
+            if !status.is_linked(&name) {
                 continue;
             }
 
@@ -144,17 +137,6 @@ mod tests {
 
         let refused = [Problem::of_link(Kind::LinkRefused, "ap-1", "link to ap-1 refused: too old".into())];
         assert!(!is_repeated(&no_link("ap-1", "no answer"), &refused));
-    }
-
-    #[test]
-    fn a_node_of_release_0_4_names_its_peer_only_in_the_text() {
-        let json = r#"{"name": "us-1", "status": {}, "problems": [
-            {"kind": "no_link", "text": "no link to 10.0.0.7:7400: timed out: no answer"}
-        ]}"#;
-        let reported = &serde_json::from_str::<Report>(json).unwrap().problems[0];
-
-        assert!(is_repeated(reported, &[no_link("10.0.0.7:7400", "no answer")]));
-        assert!(!is_repeated(reported, &[no_link("10.0.0.7:7401", "no answer")]));
     }
 
     #[test]

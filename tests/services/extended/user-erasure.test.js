@@ -1,7 +1,7 @@
 /** What the features beside chat keep of an erased user. */
 
 import assert from 'node:assert/strict';
-import { readFileSync, rmSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { text } from '../../support/sdk-client.js';
@@ -201,30 +201,4 @@ test('the command exports more messages than fit into a page', async (t) => {
     objects.filter(({ type }) => type === 'message').map(({ content }) => content.content),
     words,
   );
-});
-
-test('the routes with which the commands of 0.4 export and erase still work', async (t) => {
-  const { node } = await start(t);
-  await node.token('ann');
-  await node.backend.send('ann', 'bo', 'MARK-diary');
-  const { token } = JSON.parse(readFileSync(join(node.data, 'admin.json'), 'utf8'));
-
-  async function command(name, page = '') {
-    const body = new URLSearchParams({ app: 'test', user: 'ann', force: '1', page });
-    const response = await fetch(`${node.admin}/commands/${name}`, {
-      method: 'POST',
-      headers: { 'hongyan-admin-token': token },
-      body,
-    });
-    assert.equal(response.status, 200);
-    return response.text();
-  }
-  async function exported(page = '') {
-    const [next, ...lines] = (await command('export', page)).split('\n');
-    return lines.join() + (next && (await exported(next)));
-  }
-
-  assert.match(await exported(), /MARK-diary/);
-  await command('erase');
-  assert.doesNotMatch(await exported(), /MARK-diary/);
 });
