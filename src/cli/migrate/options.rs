@@ -22,8 +22,8 @@ pub(in crate::cli) struct Input {
     /// Print the result of --verify as JSON
     #[arg(long, requires = "verify", conflicts_with_all = ["dry_run", "rejected"])]
     pub json: bool,
-    /// The encoding of the input, such as gbk, big5, euc-kr or windows-1252 [default: UTF-8, or GBK if a
-    /// table looks like it]
+    /// The encoding of the input, such as gbk, big5, euc-kr or windows-1252 [default: UTF-8, or what a byte
+    /// order mark says]
     #[arg(long, value_name = "NAME", value_parser = encoding)]
     encoding: Option<&'static Encoding>,
     /// Read a column of a table under another name, such as userId=member_id. Can be repeated

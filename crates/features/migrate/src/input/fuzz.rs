@@ -10,9 +10,8 @@ use std::io::Cursor;
 pub fn input(bytes: &[u8]) {
     let place = Place::of_file("fuzz");
     let mut last = 0;
-    let encoding = encoding::detect(bytes).unwrap_or_default();
     let _ = table::read(
-        encoding::decode(bytes, encoding),
+        encoding::decode(bytes, None),
         &place,
         rows::USERS.columns,
         &Options::default(),

@@ -4,6 +4,7 @@ use std::io::{self, BufRead};
 
 /// Longest line, in bytes. It has room for the largest content, written as a JSON string.
 pub(super) const MAX_LINE: usize = 4 << 20;
+const NOT_UTF8: &str = "the line is not valid UTF-8. Name the encoding of the file, as in --encoding gbk";
 
 /// A line, without its end.
 #[derive(Clone)]
@@ -84,7 +85,7 @@ impl<R: BufRead> Iterator for Lines<R> {
             }
         };
         let text = String::from_utf8(bytes).unwrap_or_else(|invalid| {
-            error.get_or_insert_with(|| "the line is not valid UTF-8".into());
+            error.get_or_insert_with(|| NOT_UTF8.into());
             String::from_utf8_lossy(invalid.as_bytes()).into_owned()
         });
         Some(Line { number: self.number, text, error })

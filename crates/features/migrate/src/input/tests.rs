@@ -67,7 +67,6 @@ fn tables_give_the_same_users_however_they_were_saved() {
         plain.as_bytes(),
         format!("\u{feff}{}", plain.replace('\n', "\r\n")).as_bytes(),
         plain.replace('\n', "\r").as_bytes(),
-        &encoding_rs::GBK.encode(plain).0,
         &utf16,
         "sep=;\n用户表;;\n\nName;USER_ID;\n张三;007;\n;;\nBo, 联通; bo ;".as_bytes(),
         "User ID,bio,name,token\n\"=\"\"007\"\"\",\"two\nlines\",张三,NULL\nUser ID,bio,name,token\nbo,,\"Bo, 联通\",\\N\n".as_bytes(),
@@ -125,7 +124,8 @@ fn a_bad_line_is_reported_and_the_rest_is_read() {
 #[test]
 fn a_file_that_cannot_be_understood_is_refused_with_the_cause() {
     for (bytes, line, cause) in [
-        (&b"userId,name\nann,M\xfcller\n"[..], 0, "neither UTF-8 nor GBK"),
+        (&b"userId,name\nann,M\xfcller\n"[..], 2, "--encoding"),
+        (b"userId,\xd0\xd5\xc3\xfb\nann,Ann\n", 1, "--encoding"),
         (b"PK\x03\x04", 0, "workbook"),
         (b"u\0s\0e\0r\0", 0, "UTF-16"),
         (b"id,name\nann,Ann\n", 0, "header with the columns userId"),
@@ -383,7 +383,7 @@ fn a_member_who_has_joined_again_is_not_deleted() {
 }
 
 #[test]
-fn a_named_encoding_replaces_the_guess() {
+fn a_named_encoding_is_used() {
     for (encoding, name) in [("cp949", "김민수"), ("big5", "王大明"), ("gbk", "郑伟"), ("latin1", "Müller")]
     {
         let encoding = Options::encoding_named(encoding);
@@ -442,7 +442,8 @@ fn the_exports_of_real_programs_give_the_same_members() {
         "calc-gbk.csv",
         "calc-utf16.tsv",
     ] {
-        let options = Options { deleted: Some(Deleted::Skip), ..options() };
+        let encoding = (name == "calc-gbk.csv").then_some(encoding_rs::GBK);
+        let options = Options { encoding, deleted: Some(Deleted::Skip), ..options() };
         let (members, outcomes) =
             read(std::fs::read(directory.join(name)).unwrap(), table(&rows::MEMBERS, options));
         let seen: Vec<_> = members

@@ -2,27 +2,29 @@
 //! two meanings.
 
 use hongyan_core::model::Timestamp;
-use hongyan_support::calendar;
+use jiff::{
+    civil::{Date, Time},
+    tz::Offset,
+};
 
 /// The forms, for error messages.
 const FORMS: &str = "such as 2024-01-31 08:00:00, or seconds or milliseconds since 1970";
 
 /// Parses a time, to the millisecond. `zone` applies if the text names none, and is in minutes east of UTC.
-///
-/// # Errors
-/// The end of a sentence that begins with the name of the value.
+/// The error is the end of a sentence that begins with the name of the value.
 pub fn parse(text: &str, zone: i32) -> Result<Timestamp, String> {
     let text = text.trim();
-    let (whole, fraction) = text.split_once('.').filter(|(_, rest)| is_digits(rest)).unwrap_or((text, ""));
-    let millis = match (whole.len(), whole.parse::<u64>()) {
+    let (whole, _) = text.split_once('.').filter(|(_, rest)| is_digits(rest)).unwrap_or((text, ""));
+    let instant = match (whole.len(), whole.parse::<i64>()) {
         // The number of digits tells seconds from milliseconds.
-        (9..=10, Ok(seconds)) => millis_of(fraction).map(|millis| seconds * 1_000 + millis),
+        (9..=10, Ok(_)) => jiff::Timestamp::strptime("%s%.f", text).ok(),
         // This is a date and a time without separators. As milliseconds, it would be in 1976.
         (12, Ok(_)) if whole.starts_with("19") || whole.starts_with("20") => None,
-        (12..=13, Ok(millis)) => Some(millis),
+        (12..=13, Ok(millis)) => jiff::Timestamp::from_millisecond(millis).ok(),
         (_, Ok(_)) => None,
         (_, Err(_)) => date_and_time(text, zone),
     };
+    let millis = instant.and_then(|instant| u64::try_from(instant.as_millisecond()).ok());
     let time = millis.map(Timestamp::from_millis).filter(|time| *time <= Timestamp::MAX);
     time.ok_or_else(|| {
         format!("is {:?}, but must be a time {FORMS}", text.chars().take(40).collect::<String>())
@@ -38,56 +40,18 @@ fn is_digits(text: &str) -> bool {
     text.bytes().all(|byte| byte.is_ascii_digit())
 }
 
-/// The milliseconds in the digits after a decimal point.
-fn millis_of(fraction: &str) -> Option<u64> {
-    format!("{fraction:0<3.3}").parse().ok()
-}
-
-/// Parses a date with an optional time and zone, as milliseconds since 1970.
-fn date_and_time(text: &str, zone: i32) -> Option<u64> {
+/// Parses a date with an optional time and zone.
+fn date_and_time(text: &str, zone: i32) -> Option<jiff::Timestamp> {
     let (date, time) = text.split_once([' ', 'T']).unwrap_or((text, "0:00"));
-
-    let mut parts = date.trim_end_matches('日').split(['-', '/', '.', '年', '月']);
-    let year = parts.next().filter(|year| year.len() == 4)?.parse().ok()?;
-    let month = parts.next()?.parse().ok()?;
-    let day = parts.next()?.parse().ok()?;
-    if parts.next().is_some() {
-        return None;
-    }
+    let date = date.trim_end_matches('日').replace(['/', '.', '年', '月'], "-");
+    let date = Date::strptime("%F", date).ok()?;
 
     let (clock, offset) = time.split_at(time.find(['Z', 'U', '+', '-']).unwrap_or(time.len()));
-    let Clock { hour, minute, second, millis } = Clock::parse(clock.trim())?;
+    let clock = clock.trim().replace(',', ".");
+    let clock = Time::strptime("%T%.f", &clock).or_else(|_| Time::strptime("%R", &clock)).ok()?;
+
     let zone = if offset.is_empty() { zone } else { parse_zone(offset)? };
-
-    let minutes = i64::from(minute) - i64::from(zone);
-    let seconds = calendar::start_of_hour(year, month, day, hour)? + minutes * 60 + i64::from(second);
-    Some(u64::try_from(seconds).ok()? * 1_000 + millis)
-}
-
-/// A time of day.
-struct Clock {
-    hour: u8,
-    minute: u8,
-    second: u8,
-    millis: u64,
-}
-
-impl Clock {
-    /// Parses `8:00`, `08:00:00` or `08:00:00.5`. The calendar checks the hour.
-    fn parse(text: &str) -> Option<Self> {
-        let (whole, fraction) = text.split_once(['.', ',']).unwrap_or((text, ""));
-        let fields: Vec<u8> = whole.split(':').map(|field| field.parse().ok()).collect::<Option<_>>()?;
-        let (hour, minute, second) = match fields[..] {
-            [hour, minute] if fraction.is_empty() => (hour, minute, 0),
-            [hour, minute, second] => (hour, minute, second),
-            _ => return None,
-        };
-
-        if minute > 59 || second > 59 || !is_digits(fraction) {
-            return None;
-        }
-        Some(Self { hour, minute, second, millis: millis_of(fraction)? })
-    }
+    Offset::from_seconds(zone * 60).ok()?.to_timestamp(date.to_datetime(clock)).ok()
 }
 
 /// Parses `Z`, `UTC`, `+8`, `+0800` or `-03:30`, as minutes east of UTC.
@@ -141,6 +105,7 @@ mod tests {
     fn ambiguous_and_damaged_times_are_refused() {
         for text in [
             "01/02/2024",
+            "01/02/24",
             "1.64275E+12",
             "44582.65",
             "20220121",

@@ -12,7 +12,7 @@ use encoding_rs::Encoding;
 /// How the operator wants tables to be read.
 #[derive(Clone, Debug, Default)]
 pub struct Options {
-    /// `None`: it is detected.
+    /// `None`: UTF-8. A byte order mark takes precedence.
     pub encoding: Option<&'static Encoding>,
     /// Columns of the import, and their names in the table. With an empty name, the column is not read.
     pub columns: Vec<(String, String)>,

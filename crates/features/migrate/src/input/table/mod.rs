@@ -46,18 +46,10 @@ pub(super) fn read_source(
     sink: Sink<'_, Vec<Cell>>,
 ) -> Result<(), Stopped> {
     let place = Place::of_file(source.path.display());
-    let encoding = options.encoding.map_or_else(|| encoding::detect(source.open()?), |named| Ok(Some(named)));
-    let (bytes, encoding) = match encoding.and_then(|encoding| Ok((source.open()?, encoding))) {
-        Ok(opened) => opened,
-        Err(error) => return sink(place, Entry::failed(error)),
-    };
-
-    if encoding != options.encoding {
-        let remark =
-            "it is not UTF-8, and is read as GBK. For another encoding, such as EUC-KR, add --encoding";
-        sink(place.clone(), Entry::Remark(remark.into()))?;
+    match source.open() {
+        Ok(bytes) => read(encoding::decode(bytes, options.encoding), &place, columns, options, sink),
+        Err(error) => sink(place, Entry::failed(error)),
     }
-    read(encoding::decode(bytes, encoding), &place, columns, options, sink)
 }
 
 /// Passes the cells of each row of a text in UTF-8 to `sink`, in the order of `columns`.
@@ -119,6 +111,12 @@ impl Reader<'_> {
         let mut lines = Lines::new(text).skip_while(Line::is_blank).peekable();
         match lines.peek().map(|first| first.text.trim()) {
             None => self.pass(WHOLE_FILE, Entry::failed("the file is empty")),
+            // Binary files begin with control characters, and so does UTF-16 that is read as UTF-8.
+            Some(first) if first.contains(|c: char| c < '\t') => {
+                let why = "it is a workbook, an archive, or UTF-16 without a byte order mark. Save it as CSV \
+                           UTF-8, or see --encoding";
+                self.pass(WHOLE_FILE, Entry::failed(why))
+            }
             Some(first) if first.starts_with('{') => self.json_lines(lines),
             Some(first) if first == "[" || first.starts_with("[{") => {
                 let why = "it is a JSON array. Convert it to JSON lines: jq -c '.[]' FILE";
@@ -307,10 +305,19 @@ impl Reader<'_> {
     }
 
     fn csv(&mut self, mut lines: impl Iterator<Item = Line>) -> Result<(), Stopped> {
+        let mut unreadable = None;
         let mut titles = lines.by_ref().filter(|line| !line.is_blank()).take(MAX_TITLE_LINES);
-        let header = titles.find_map(|line| Some((line.number, self.header(&line)?)));
+        let header = titles.find_map(|line| {
+            if line.error.is_some() {
+                unreadable.get_or_insert_with(|| line.clone());
+            }
+            Some((line.number, self.header(&line)?))
+        });
         let Some((number, (separator, layout))) = header else {
-            return self.pass(WHOLE_FILE, Entry::failed(no_header_text(self.columns)));
+            return match unreadable {
+                Some(Line { number, error: Some(why), .. }) => self.pass(number, Entry::failed(why)),
+                _ => self.pass(WHOLE_FILE, Entry::failed(no_header_text(self.columns))),
+            };
         };
         if let Err(why) = check_header(&layout) {
             return self.pass(number, Entry::failed(why));
