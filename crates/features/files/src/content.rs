@@ -66,28 +66,11 @@ pub fn is_inline(media_type: &str) -> bool {
 /// malformed, or has several ranges. An empty range cannot be satisfied.
 #[must_use]
 pub fn range(header: &str, size: u64) -> Option<Range<u64>> {
-    let number = |text: &str| {
-        let is_number = !text.is_empty() && text.bytes().all(|b| b.is_ascii_digit());
-        is_number.then(|| text.parse().unwrap_or(u64::MAX))
-    };
-
-    let (unit, range) = header.split_once('=')?;
-    if !unit.eq_ignore_ascii_case("bytes") {
-        return None;
+    let ranges = http_range_header::parse_range_header(header).ok().filter(|ranges| ranges.len() == 1)?;
+    match ranges.validate(size).as_deref() {
+        Ok([range]) => Some(*range.start()..*range.end() + 1),
+        _ => Some(size..size),
     }
-    let (first, last) = range.trim().split_once('-')?;
-
-    // `-30` selects the last 30 bytes.
-    if first.is_empty() {
-        return Some(size.saturating_sub(number(last)?)..size);
-    }
-
-    let first = number(first)?;
-    let last = if last.is_empty() { u64::MAX } else { number(last)? };
-    if first > last {
-        return None;
-    }
-    Some(first.min(size)..last.saturating_add(1).min(size))
 }
 
 #[cfg(test)]
