@@ -6,8 +6,6 @@
 use crate::{Options, address};
 use http::{Uri, uri::Scheme};
 use hyper_util::client::proxy::matcher::{Intercept, Matcher};
-use ipnet::IpNet;
-use std::net::IpAddr;
 
 /// The variables for a scheme. The first one that is not empty applies.
 const HTTP: [&str; 4] = ["HTTP_PROXY", "http_proxy", "ALL_PROXY", "all_proxy"];
@@ -96,43 +94,23 @@ fn split_port(entry: &str) -> (&str, Option<u16>) {
     }
 }
 
-/// An entry of `NO_PROXY`.
+/// An entry of `NO_PROXY`. The library knows neither ports nor `*.`.
 struct Exception {
-    hosts: Hosts,
+    /// Intercepts all hosts but those of the entry.
+    others: Matcher,
     /// `None`: all ports.
     port: Option<u16>,
-}
-
-enum Hosts {
-    All,
-    Network(IpNet),
-    /// A name in lower case, and its subdomains.
-    Domain(String),
 }
 
 impl Exception {
     fn parse(entry: &str) -> Self {
         let (host, port) = split_port(entry);
-        let host = host.trim_matches(['[', ']']);
-        let hosts = match host.parse().or_else(|_| host.parse::<IpAddr>().map(IpNet::from)) {
-            Ok(network) => Hosts::Network(network),
-            Err(_) if host == "*" => Hosts::All,
-            Err(_) => Hosts::Domain(host.trim_start_matches('*').trim_matches('.').to_ascii_lowercase()),
-        };
-        Self { hosts, port }
+        let host = if host == "*" { host } else { host.trim_matches(['*', '[', ']']) };
+        Self { others: Matcher::builder().all("http://any").no(host).build_lossy(), port }
     }
 
     fn covers(&self, url: &Uri) -> bool {
-        let host = address::host(url).trim_end_matches('.').to_ascii_lowercase();
-        let has_host = match (&self.hosts, host.parse::<IpAddr>()) {
-            (Hosts::All, _) => true,
-            (Hosts::Network(network), Ok(address)) => network.contains(&address),
-            (Hosts::Domain(domain), Err(_)) => {
-                host.strip_suffix(domain).is_some_and(|rest| rest.is_empty() || rest.ends_with('.'))
-            }
-            (Hosts::Network(_), Err(_)) | (Hosts::Domain(_), Ok(_)) => false,
-        };
-        has_host && self.port.is_none_or(|port| port == address::port(url))
+        self.others.intercept(url).is_none() && self.port.is_none_or(|port| port == address::port(url))
     }
 }
 
