@@ -1,4 +1,4 @@
-//! Connects the features to each other, to the sessions of clients (the *edge*) and to the server API.
+//! Connects the features to each other, to the edge and to the server API.
 //!
 //! A new feature is created in [`Services::new`], and adds its tasks, calls and routes in the methods below
 //! it.

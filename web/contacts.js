@@ -1,6 +1,6 @@
 /**
- * Contacts and hosted groups (those with an owner and managers): connects their services with their views. The chat
- * loads this part only if the app has them.
+ * Contacts and hosted groups: connects their services with their views. The chat loads this part only if the app has
+ * them.
  *
  * The address book and all dialogs are a further part (view/contacts/index.js), which is loaded on first use.
  */

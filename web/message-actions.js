@@ -1,6 +1,6 @@
 /**
  * What users can do with a message. Opens the dialogs and calls the services. An *item* is a message as the chat shows
- * it, and a *key* names a conversation.
+ * it.
  */
 
 import { code } from './errors.js';

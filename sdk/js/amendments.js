@@ -1,6 +1,5 @@
 /**
- * Amendments of messages: edits, reactions, deletions for oneself, and changes of the *expansion* (the keys and values
- * that an application attaches to a message).
+ * Amendments of messages: edits, reactions, deletions for oneself, and changes of the expansion.
  *
  * Amendments from different regions can arrive in any order, and before their message. `Amendments` remembers the
  * latest ones, and filters out those that a later one has replaced. The page can therefore apply the rest in the order

@@ -2,9 +2,8 @@
  * The methods of the SDK, which docs/sdk-reference.md describes. They make requests over a *link* (link.js): a session
  * that several clients can share.
  *
- * A conversation is named by `kind` and `target`. A *cursor* says what this client has received. The *driver*
- * (driver.js) runs the session. In a frame, `t` is the type, and `r` is the number of the request. `check` throws if an
- * argument does not fit its name.
+ * A conversation is named by `kind` and `target`. The *driver* (driver.js) runs the session. In a frame, `t` is the
+ * type, and `r` is the number of the request. `check` throws if an argument does not fit its name.
  */
 
 import { check } from './arguments.js';

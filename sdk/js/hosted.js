@@ -1,6 +1,5 @@
 /**
- * `client.hosted`: the methods for *hosted groups*, which have an owner, managers and permissions, so that their
- * members can manage them. docs/sdk-reference.md describes them.
+ * `client.hosted`: the methods for hosted groups. docs/sdk-reference.md describes them.
  */
 
 import { check } from './arguments.js';

@@ -36,9 +36,6 @@ pub struct Access {
 impl Access {
     /// The access to the node with the data directory `data`. `None` if no node has written one. After a
     /// crash, the file remains, and names a node that no longer runs.
-    ///
-    /// # Errors
-    /// If the file cannot be read.
     pub fn read(data: &Path) -> io::Result<Option<Self>> {
         let bytes = match fs::read(DataDirectory::new(data).admin_access()) {
             Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
@@ -57,9 +54,6 @@ pub struct AccessFile {
 
 impl AccessFile {
     /// Writes the file with a new token. Creates the data directory if it does not exist.
-    ///
-    /// # Errors
-    /// If the directory cannot be written.
     pub fn write(data: &Path, address: SocketAddr) -> io::Result<Self> {
         let mut random = [0_u8; 16];
         getrandom::fill(&mut random).map_err(io::Error::other)?;

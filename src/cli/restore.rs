@@ -1,7 +1,7 @@
 //! `hongyan restore`: verify a backup, and copy it into an empty data directory.
 //!
-//! The *manifest* of a backup lists its files. The *roster* lists the nodes of its cluster. A `Pace` counts
-//! the bytes that were read, for the progress bar.
+//! The *manifest* of a backup lists its files. A `Pace` counts the bytes that were read, for the progress
+//! bar.
 
 use super::{output, progress};
 use crate::node::status::Progress;

@@ -129,9 +129,6 @@ pub(super) fn admin_address(config: &Config) -> Result<SocketAddr, UsageError> {
 }
 
 /// Requests the status of a node.
-///
-/// # Errors
-/// If the node cannot be reached.
 pub(super) fn fetch(address: SocketAddr) -> anyhow::Result<Status> {
     let response = http::get(address, "/status").with_context(|| super::operator::unreachable(address))?;
     if response.status != 200 {

@@ -129,8 +129,8 @@ impl Collector {
         }
     }
 
-    /// The phase of the node. A *suspended* node runs but serves nobody. It counts as ready here, and
-    /// [`Status::suspended`] has the reason.
+    /// The phase of the node. A suspended node counts as ready here, and [`Status::suspended`] has the
+    /// reason.
     fn state(&self) -> State {
         match self.lifecycle.unready() {
             Some("draining") => State::Draining,

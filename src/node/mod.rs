@@ -10,9 +10,6 @@
 //! | `assembly` | creates the components around the state machine, and connects them |
 //! | `tasks` | starts their background tasks, and the servers |
 //! | `running` | waits for the end, drains, and stops |
-//!
-//! These modules share three terms. The *hub* runs the state machine, in a task that is called the *driver*.
-//! The *edge* has the sessions of clients. The *mesh* has the links to other nodes.
 
 mod addresses;
 mod assembly;

@@ -56,8 +56,8 @@ impl Peers {
         let mut founders = None;
         let mut known_epochs = 0;
         loop {
-            // The founders are the nodes that have to be linked before a new cluster begins: the *seeds*
-            // (configured addresses) other than this node.
+            // The founders are the nodes that have to be linked before a new cluster begins: the seeds other
+            // than this node.
             let seeds = self.mesh.other_seeds();
             if self.may_found && founders != Some(seeds) {
                 founders = Some(seeds);

@@ -198,8 +198,7 @@ impl Running {
     /// Stops the state machine, the links and the tasks. Returns a [`Restart`] if the node has to start
     /// again.
     ///
-    /// A node normally leaves the cluster first. One that *heals*, which means that it replaces its damaged
-    /// store with the data of a peer, leaves last.
+    /// A node normally leaves the cluster first. One that heals leaves last.
     pub async fn stop(mut self) -> anyhow::Result<Option<Restart>> {
         let Components { lifecycle, upkeep, .. } = &self.components;
 

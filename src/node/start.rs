@@ -1,5 +1,5 @@
 //! The steps of [`Node::bind`](super::Node::bind): the apps, the store, the mesh, and the options of the
-//! state machine. *Seeds* are the configured addresses of other nodes.
+//! state machine.
 
 use super::peers::Peers;
 use crate::admin::access::AccessFile;

@@ -2,8 +2,7 @@
 //!
 //! Fields are never renamed or removed. Unknown values are omitted.
 //!
-//! An *item* is the unit of replication, such as a message. A node's *lag* is the number of items that it
-//! lacks. docs/glossary.md has the other terms.
+//! A node's *lag* is the number of items that it lacks.
 
 pub use super::database::Database;
 pub use hongyan_upkeep::status::{BackupStatus, Progress, ScrubStatus};

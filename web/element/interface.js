@@ -2,8 +2,8 @@
  * The chat within the custom element `<hongyan-chat>` (element.js). It is the `Page` of the standalone chat (page.js),
  * with the settings of the element. It is loaded when it is needed.
  *
- * The *site* is the page that embeds the element. A *key* names a conversation, and `only` is the key of the one
- * conversation to which the element is limited, or ''.
+ * The *site* is the page that embeds the element. `only` is the key of the one conversation to which the element is
+ * limited, or ''.
  */
 
 import { Client } from '../../sdk/js/client.js';

@@ -1,6 +1,6 @@
 /**
  * Requests what the chat shows first, before the chat exists. The requests leave with `hello`, so their answers arrive
- * with `welcome`. A *key* names a conversation.
+ * with `welcome`.
  *
  * The chat gets an answer only while nothing can have changed it: the first session lasts, and the answer shows each
  * *missed event*. That is an event which has arrived before the chat asks. Its order says nothing: the node reads the

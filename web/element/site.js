@@ -1,6 +1,6 @@
 /**
  * Checks what the site that embeds `<hongyan-chat>` has set, and calls its functions. The chat gets only well-formed
- * values. A *subject* says what a group is about, such as an offer. A *key* names a conversation.
+ * values.
  *
  * A bad value is left out, with a warning. Frameworks set the same value again and again, so each warning appears once.
  */

@@ -1,7 +1,7 @@
 /**
  * Counts the unread messages for `<hongyan-chat>`. The number has two sources. Normally, the chat counts by itself.
  * This counter asks the node instead in two cases: while the chat is not loaded, as behind a closed floating button;
- * and if the chat shows only one conversation, but all have to count. A *key* names a conversation.
+ * and if the chat shows only one conversation, but all have to count.
  */
 
 import { keyOf, KIND, parseKey } from '../model/conversation.js';

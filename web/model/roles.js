@@ -1,7 +1,5 @@
 /**
  * What the page offers to do with a member of a hosted group. The server enforces the same rules. Pure.
- *
- * A hosted group has an owner, managers and permissions, so that its members can manage it.
  */
 
 /** @typedef {import('../../sdk/js/hosted.js').HostedGroup} HostedGroup */

@@ -2,10 +2,9 @@
  * Keeps what the page shows of hosted groups up to date: the pictures and remarks of all, the nicknames in view, and
  * the settings and pins of those that are open, as a conversation or in a dialog.
  *
- * A *hosted* group has an owner, managers and permissions, so that its members can manage it. A *key* names the
- * conversation of a group, and `target` is its id.
+ * `target` is the id of a group.
  *
- * The server sends only a *hint* that a group has changed, without the change. This service then forgets what it has
+ * The server sends only a hint that a group has changed, without the change. This service then forgets what it has
  * loaded of that group, and `#run` requests what is missing: one request at a time, in the order of `#next`.
  */
 

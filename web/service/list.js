@@ -3,7 +3,7 @@
  *
  * An answer can be older than an event that has arrived during its request. To detect that, a conversation's *stamp* is
  * compared before and after the request. If the answer may be too old, the conversation is marked as outdated, so that
- * sync.js loads it again. A *key* names a conversation.
+ * sync.js loads it again.
  */
 
 import { code } from '../errors.js';

@@ -2,7 +2,7 @@
  * Keeps the restriction of the open conversation equal to the node's, and asks for a newer token if the scope is the
  * reason.
  *
- * A *restriction* says why the user cannot write there, and until when. The *scope* is what the token allows.
+ * A *restriction* says why the user cannot write there, and until when.
  *
  * model/outdated.js says after which events the node is asked. This service adds the end of a restriction, and the
  * results of writes.

@@ -3,9 +3,8 @@
  * parts an event outdates, and services add others with `store.outdate`.
  *
  * A *part* is what one loader requests, such as the list of conversations, or the members of the group with a given
- * key. A *key* names a conversation. A *rule* returns the parts that are outdated: `AFTER_EVENT` has one for each event
- * of the SDK, and `AFTER_USE` for what happens in the page. Of those, `audience` outdates who has read the messages, or
- * how many view a chatroom.
+ * key. A *rule* returns the parts that are outdated: `AFTER_EVENT` has one for each event of the SDK, and `AFTER_USE`
+ * for what happens in the page. Of those, `audience` outdates who has read the messages, or how many view a chatroom.
  *
  * Invariants: a part has one request at a time; a part that is outdated during its request is loaded once more; a
  * request that fails for a temporary reason is repeated.

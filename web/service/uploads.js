@@ -5,7 +5,7 @@
  * uploaded, `stopped` if that has failed, and `ready` once its content is complete. A message without an upload is
  * `held` while it waits for the uploads before it (upload-rules.js).
  *
- * An *item* is the row of a message in the chat, `local` is its id until it is sent, and a *key* names a conversation.
+ * An *item* is the row of a message in the chat, and `local` is its id until it is sent.
  *
  * A file is a job until its message is stored, the SDK keeps that message, or the user discards it. The jobs that are
  * left when the chat ends are stored as *entries* (kept-uploads.js). The next chat in the same tab, such as the one

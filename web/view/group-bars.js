@@ -1,8 +1,8 @@
 /**
  * The bars above the messages of a hosted group: a new announcement, and the newest pinned message.
  *
- * A hosted group is one that its members manage. Its announcement is a text for all members. `unseenPins` are pinned
- * messages that this user cannot see.
+ * The announcement of a hosted group is a text for all members. `unseenPins` are pinned messages that this user cannot
+ * see.
  */
 
 import { beginning } from '../model/fields.js';

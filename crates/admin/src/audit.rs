@@ -1,5 +1,5 @@
-//! The audit log: who has changed or read what. Each entry is stored as a *record*, a named value that is
-//! replicated, so every node has all entries. The names sort from the newest entry to the oldest.
+//! The audit log: who has changed or read what. Each entry is a record, so every node has all entries. The
+//! names sort from the newest entry to the oldest.
 //!
 //! An entry is stored before its action begins, and is marked if the action fails. If the entry cannot be
 //! stored, an action of the console is refused. A command of the program `hongyan` runs all the same, and the

@@ -2,8 +2,8 @@
 //! a *link*, a URL that works once, or from an OpenID Connect provider. An administrator with a login can
 //! create further links.
 //!
-//! Each link and login is a *record*, a value that all nodes have, so every node accepts it. The record is
-//! named after the hash of the secret, so no store reveals the secret.
+//! Each link and login is a record, so every node accepts it. The record is named after the hash of the
+//! secret, so no store reveals the secret.
 //!
 //! A record is written once and removed once, so no write can undo a revocation. But a node that is cut off
 //! does not see the removal. It can still turn a revoked link into a login, or let a revoked login create a

@@ -106,9 +106,6 @@ fn entries(view: View<'_>, user: &UserKey, tag: &str) -> Result<Vec<Record<Tagge
 }
 
 /// The tags of a user, oldest first.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn of_user(view: View<'_>, user: &UserKey) -> Result<Vec<Record<Tag>>, StoreError> {
     let mut tags = records::of::<Tag>(view, Table::CONVERSATION_TAGS, user)?;
     tags.sort_by_key(|tag| tag.value.created);
@@ -151,9 +148,6 @@ pub(crate) fn contents(view: View<'_>, user: &UserKey, tag: &str) -> Result<Opti
 }
 
 /// The conversations of a user that have a tag, or had one.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn by_conversation(view: View<'_>, user: &UserKey) -> Result<BTreeMap<Conversation, Tags>, StoreError> {
     let created: BTreeMap<_, _> =
         of_user(view, user)?.into_iter().map(|tag| (tag.name, tag.value.created)).collect();
@@ -210,9 +204,6 @@ pub async fn set(hub: &Hub, user: &UserKey, tags: Vec<(Arc<str>, Arc<str>)>) -> 
 }
 
 /// Deletes a tag, and removes it from its conversations.
-///
-/// # Errors
-/// If the store fails.
 pub async fn delete(hub: &Hub, user: &UserKey, tag: Arc<str>) -> Result<(), Error> {
     hub.set_record::<Tag>(Table::CONVERSATION_TAGS, user, &tag, None).await?;
     let owner = user.clone();
@@ -258,9 +249,6 @@ pub async fn add(
 }
 
 /// Removes a tag from conversations.
-///
-/// # Errors
-/// If the store fails.
 pub async fn remove(
     hub: &Hub,
     user: &UserKey,

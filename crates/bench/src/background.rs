@@ -34,9 +34,6 @@ pub(super) fn cpu(pids: &[u32]) -> anyhow::Result<f64> {
 ///
 /// * `pids`: the processes of the servers.
 /// * `nodes`: those of them that have Hongyan's metrics.
-///
-/// # Errors
-/// If a session or a server ends.
 pub(super) async fn finish(
     sessions: &mut Sessions,
     pids: &[u32],

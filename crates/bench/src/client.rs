@@ -3,9 +3,7 @@
 //! A transport passes received messages to [`Protocol::receive`]. Afterwards, and at [`Protocol::deadline`],
 //! it calls [`Protocol::send`] to get the next message.
 //!
-//! An *entry* is a frame that the client has to acknowledge, such as a message or a read mark. A *cursor*
-//! stands for all entries that a device has received. A session is *live* when it has caught up with what it
-//! had missed. A device that *roams* continues at another node when its session ends.
+//! A device that *roams* continues at another node when its session ends.
 
 use super::{
     device::Device,

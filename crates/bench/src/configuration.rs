@@ -32,8 +32,5 @@ pub trait Configuration {
     fn select_app(&self, key: Option<&str>) -> anyhow::Result<App>;
 
     /// Creates an app in a data directory, with the credentials of `like` or with new ones.
-    ///
-    /// # Errors
-    /// If it cannot be stored.
     fn create_app(&self, data: &Path, like: Option<&App>) -> anyhow::Result<App>;
 }

@@ -174,9 +174,6 @@ impl Ledger for Echoes {
 }
 
 /// Opens the sessions of a load.
-///
-/// # Errors
-/// If a session fails.
 pub(super) async fn open(load: &Load, server: &Server, writes: Writes) -> anyhow::Result<(Sessions, Echoes)> {
     let mut sessions = Sessions::new()?;
     let shared = sessions.shared.clone();
@@ -208,9 +205,6 @@ pub(super) async fn open(load: &Load, server: &Server, writes: Writes) -> anyhow
 }
 
 /// Measures the echo server `server`.
-///
-/// # Errors
-/// If a session fails.
 pub(super) async fn run(load: &Load, server: &Server) -> anyhow::Result<Outcome> {
     let (mut sessions, echoes) = open(load, server, Writes::Single).await?;
     let shared = sessions.shared.clone();

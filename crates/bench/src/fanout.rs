@@ -3,10 +3,9 @@
 //! Rounds alternate with rounds of the echo server. A delivery costs less than an echo, because a message is
 //! encoded once for all members and several messages are written together.
 //!
-//! Each member connects, enters the room or is added to the group, and then counts what it receives.
-//! An *entry* is a message of a group, which a member has to acknowledge. Two windows limit the load:
-//! [`WINDOW`] for the entries that a member has not acknowledged, and `--window` for the messages of a sender
-//! that the server has not answered.
+//! Each member connects, enters the room or is added to the group, and then counts what it receives. Two
+//! windows limit the load: [`WINDOW`] for the entries that a member has not acknowledged, and `--window` for
+//! the messages of a sender that the server has not answered.
 
 use super::{
     client::{NEVER, Protocol},
@@ -391,9 +390,6 @@ pub(super) struct Outcome {
 }
 
 /// Connects `members` members, of which `load.pairs` send, and waits until all are in the room or the group.
-///
-/// # Errors
-/// If a session fails.
 pub(super) async fn open(
     kind: Kind,
     members: usize,
@@ -426,9 +422,6 @@ pub(super) async fn open(
 }
 
 /// Measures `rounds` rounds with `members` members, of which `load.pairs` send.
-///
-/// # Errors
-/// If a session fails.
 pub(super) async fn run(
     kind: Kind,
     members: usize,

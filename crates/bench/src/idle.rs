@@ -39,9 +39,6 @@ impl Outcome {
 }
 
 /// Opens `count` sessions and measures the server's memory before and after.
-///
-/// # Errors
-/// If a session fails.
 pub(super) async fn run(count: usize, target: &Target, server: &Server) -> anyhow::Result<Outcome> {
     let opener = Opener::new(target, Lifetime::OneSession);
     let start = |sessions: &mut Sessions, number: usize| {
@@ -55,9 +52,6 @@ pub(super) async fn run(count: usize, target: &Target, server: &Server) -> anyho
 /// Like [`run`], for any server with the process `pid`.
 ///
 /// * `start`: starts the session with a number.
-///
-/// # Errors
-/// If a session fails.
 pub(super) async fn measure(
     count: usize,
     pid: u32,

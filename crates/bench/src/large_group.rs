@@ -38,9 +38,6 @@ fn member(number: usize) -> String {
 }
 
 /// Calls the server API.
-///
-/// # Errors
-/// If the call fails.
 pub(super) async fn call(
     server: &Server,
     target: &Target,
@@ -150,9 +147,6 @@ struct Round {
 }
 
 /// Measures a group with `members` members.
-///
-/// # Errors
-/// If a session fails.
 pub(super) async fn run(
     members: usize,
     rounds: u8,

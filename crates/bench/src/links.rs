@@ -196,9 +196,6 @@ pub(super) struct Outcome {
 }
 
 /// Starts the nodes in `directory` and measures them.
-///
-/// # Errors
-/// If a node or a session fails.
 pub(super) async fn run(
     directory: &Path,
     plan: &Plan<'_>,

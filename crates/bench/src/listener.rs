@@ -1,7 +1,4 @@
 //! A user who is connected and only receives.
-//!
-//! An *entry* is a frame that the client has to acknowledge, here a message. A *cursor* stands for all
-//! entries that a device has received.
 
 use super::{
     client::Protocol,

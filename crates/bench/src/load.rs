@@ -1,7 +1,7 @@
 //! Generates the load: opens sessions, sends messages, and checks that all of them arrive.
 //!
-//! The load consists of *pairs* of a sender and a receiver. A session is *live* when it has caught up, and
-//! can send and receive. After the load, the run *settles*: it waits for the last messages.
+//! The load consists of *pairs* of a sender and a receiver. After the load, the run *settles*: it waits for
+//! the last messages.
 
 use super::{
     background,
@@ -201,9 +201,6 @@ impl Sessions {
     }
 
     /// Waits until `done`. Returns `false` if that takes longer than `limit`.
-    ///
-    /// # Errors
-    /// If a session ends.
     pub async fn until(&mut self, limit: Duration, mut done: impl FnMut() -> bool) -> anyhow::Result<bool> {
         let end = Instant::now() + limit;
         while !done() {
@@ -217,9 +214,6 @@ impl Sessions {
     }
 
     /// Waits for `time`.
-    ///
-    /// # Errors
-    /// If a session ends.
     pub(super) async fn watch(&mut self, time: Duration) -> anyhow::Result<()> {
         tokio::select! {
             () = tokio::time::sleep(time) => Ok(()),
@@ -372,9 +366,6 @@ impl Placement {
 }
 
 /// Opens all sessions and waits until they are live.
-///
-/// # Errors
-/// If a session fails.
 pub(super) async fn open(
     load: &Load,
     transport: Transport,
@@ -414,9 +405,6 @@ pub(super) async fn open(
 }
 
 /// Waits for the last messages. Returns all errors and the number of messages without a response.
-///
-/// # Errors
-/// If a session ends.
 pub(super) async fn settle(sessions: &mut Sessions, pairs: &Pairs) -> anyhow::Result<(Verdict, usize)> {
     sessions.until(SETTLE_TIMEOUT, || pairs.iter().all(|pair| pair.borrow().is_settled())).await?;
     Ok(check(pairs))
@@ -430,9 +418,6 @@ pub(super) fn check(pairs: &Pairs) -> (Verdict, usize) {
 }
 
 /// Measures for `time`, then ends the load.
-///
-/// # Errors
-/// If a session or a server ends.
 pub(super) async fn measure(
     sessions: &mut Sessions,
     time: Duration,
@@ -462,9 +447,6 @@ pub(super) async fn measure(
 }
 
 /// Waits until the servers have finished their [`background`] work.
-///
-/// # Errors
-/// If a session or a server ends.
 pub(super) async fn wait_until_idle(sessions: &mut Sessions, servers: &[Server]) -> anyhow::Result<()> {
     let pids: Vec<_> = servers.iter().map(Server::pid).collect();
     if !background::finish(sessions, &pids, servers, IDLE_TIMEOUT).await? {

@@ -27,9 +27,6 @@ pub struct Network {
 
 impl Network {
     /// Connects the nodes that listen on `nodes`. Each direction between two of them has these conditions.
-    ///
-    /// # Errors
-    /// If a socket or a thread cannot be created.
     pub fn start(nodes: &[SocketAddr], conditions: Conditions) -> io::Result<Self> {
         let sockets = nodes.iter().map(|_| bind(ANY_PORT)).collect::<io::Result<Vec<_>>>()?;
         let addresses = sockets.iter().map(|socket| socket.local_addr()).collect::<io::Result<_>>()?;

@@ -166,9 +166,6 @@ pub struct Session<P> {
 }
 
 /// Opens a session and waits until it is live.
-///
-/// # Errors
-/// If it fails.
 pub(super) async fn open(
     endpoint: &Endpoint,
     index: usize,
@@ -187,9 +184,6 @@ pub(super) async fn open(
 }
 
 /// Opens a session at a server of Socket.IO.
-///
-/// # Errors
-/// If it fails.
 pub async fn open_engine_io<P: Protocol>(
     endpoint: &Endpoint,
     index: usize,

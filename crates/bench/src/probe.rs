@@ -107,17 +107,11 @@ impl Spread {
 }
 
 /// Measures how long it takes to append 4 KiB to a file in `directory` with fdatasync, in microseconds.
-///
-/// # Errors
-/// If the file cannot be written.
 pub(super) fn disk(directory: &Path) -> anyhow::Result<Spread> {
     disk_with_pauses(directory, APPENDS, Duration::ZERO)
 }
 
 /// Like [`disk`], with `count` appends and a pause before each of them.
-///
-/// # Errors
-/// If the file cannot be written.
 pub(super) fn disk_with_pauses(directory: &Path, count: usize, pause: Duration) -> anyhow::Result<Spread> {
     let path = directory.join("disk-probe");
     let probe = || -> std::io::Result<Vec<f64>> {

@@ -35,9 +35,6 @@ pub(super) struct Outcome {
 }
 
 /// Measures users with `groups` groups.
-///
-/// # Errors
-/// If a session or a call fails.
 pub(super) async fn run(groups: usize, target: &Target, server: &Server) -> anyhow::Result<Outcome> {
     let readers: Vec<_> = (0..READERS).map(|number| format!("reader{number}")).collect();
     create_groups(groups, &readers, target, server).await?;

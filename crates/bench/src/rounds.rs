@@ -58,9 +58,6 @@ impl<'a> Measurement<'a> {
     /// Opens all sessions and waits until they are live.
     ///
     /// * `servers`: the servers, if they are child processes.
-    ///
-    /// # Errors
-    /// If a session fails.
     pub(super) async fn open(
         load: &Load,
         transport: Transport,
@@ -72,9 +69,6 @@ impl<'a> Measurement<'a> {
     }
 
     /// Runs a round: warm-up, measurement, last messages, and waiting until the servers are idle.
-    ///
-    /// # Errors
-    /// If a session or a server ends.
     pub(super) async fn round(&mut self, load: &Load) -> anyhow::Result<()> {
         let shared = self.sessions.shared.clone();
         let arrived_before = self.arrived();

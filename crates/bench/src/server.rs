@@ -124,9 +124,6 @@ pub(super) struct ServerOptions<'a> {
 /// Starts a node with the data directory `data`.
 ///
 /// * `settings`: additional settings. They take precedence.
-///
-/// # Errors
-/// If the node does not start.
 pub(super) async fn start_node(
     data: &Path,
     options: ServerOptions<'_>,
@@ -178,9 +175,6 @@ fn default_settings(data: &str, max_connections: usize) -> Vec<(&'static str, St
 }
 
 /// Starts an echo server.
-///
-/// # Errors
-/// If it does not start.
 pub(super) async fn start_echo(pin: bool) -> anyhow::Result<Server> {
     let mut process = command(None, pin, &["bench-echo".to_owned()])?
         .stdout(Stdio::piped())

@@ -64,9 +64,6 @@ pub struct Shared {
 
 impl Shared {
     /// Empty counters.
-    ///
-    /// # Errors
-    /// If a histogram cannot be created.
     pub fn new() -> anyhow::Result<Self> {
         let times = Self::histogram;
         Ok(Self {

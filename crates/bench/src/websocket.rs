@@ -33,9 +33,6 @@ const ACCEPT: &str = "s3pPLMBiTxaQ9kYGzzhZRbK+xOo=";
 
 /// Connects the session with the number `index`. On loopback, each group of `PORTS` sessions has its own
 /// source address.
-///
-/// # Errors
-/// If the connection cannot be opened.
 pub async fn connect(address: SocketAddr, index: usize) -> anyhow::Result<TcpStream> {
     let stream = match (address.ip(), index / PORTS) {
         (IpAddr::V4(ip), more @ 1..) if ip.is_loopback() => {
@@ -79,17 +76,11 @@ pub struct WebSocketSession<P> {
 }
 
 /// Opens a WebSocket at `path`.
-///
-/// # Errors
-/// If the server refuses.
 pub(super) async fn upgrade(stream: TcpStream, host: &str, path: &str) -> anyhow::Result<TcpStream> {
     upgrade_to(stream, host, path, None).await
 }
 
 /// Upgrades a connection to WebSocket, with an optional subprotocol.
-///
-/// # Errors
-/// If the server refuses.
 pub async fn upgrade_to(
     mut stream: TcpStream,
     host: &str,

@@ -111,9 +111,6 @@ pub fn settings(path: &Path, key: &str, policy: Preset) -> Result<App, AppsFileE
 }
 
 /// A new secret for an app.
-///
-/// # Errors
-/// If the system provides no random bytes.
 pub fn random_secret() -> io::Result<String> {
     random(SECRET_LENGTH)
 }

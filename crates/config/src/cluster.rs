@@ -94,9 +94,6 @@ impl Config {
 /// Writes the stored settings to a directory.
 ///
 /// * `is_local`: whether the node stays in [local mode](Config::local).
-///
-/// # Errors
-/// If it cannot be written.
 pub fn store(directory: &Path, settings: &Settings, is_local: bool) -> io::Result<()> {
     let directory = ClusterDirectory::new(directory);
     if is_local {

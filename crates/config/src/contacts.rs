@@ -1,5 +1,4 @@
-//! The key `contacts` of an app: the settings of its profiles, friends and hosted groups. A *hosted group*
-//! has an owner and managers, so that its members can manage it.
+//! The key `contacts` of an app: the settings of its profiles, friends and hosted groups.
 //!
 //! Some defaults depend on whether the node runs in [local mode](Config::local).
 

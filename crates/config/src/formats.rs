@@ -6,9 +6,6 @@ pub mod seconds {
     use std::time::Duration;
 
     /// Writes an integer, or a fraction if there are subseconds.
-    ///
-    /// # Errors
-    /// Errors of the serializer.
     pub fn serialize<S: Serializer>(value: &Duration, serializer: S) -> Result<S::Ok, S::Error> {
         if value.subsec_nanos() == 0 {
             serializer.serialize_u64(value.as_secs())
@@ -44,9 +41,6 @@ pub mod days {
     const SECONDS_PER_DAY: u32 = hongyan_core::time::DAY.as_secs() as u32;
 
     /// Writes an integer or a fraction.
-    ///
-    /// # Errors
-    /// Errors of the serializer.
     pub fn serialize<S: Serializer>(value: &Duration, serializer: S) -> Result<S::Ok, S::Error> {
         seconds::serialize(&(*value / SECONDS_PER_DAY), serializer)
     }
@@ -66,9 +60,6 @@ pub(crate) mod address_or_off {
     use std::net::SocketAddr;
 
     /// Writes the address or `off`.
-    ///
-    /// # Errors
-    /// Errors of the serializer.
     pub fn serialize<S: Serializer>(value: &Option<SocketAddr>, serializer: S) -> Result<S::Ok, S::Error> {
         match value {
             Some(address) => address.serialize(serializer),

@@ -8,9 +8,6 @@
 //! * the back end has sent it in this user's name to somebody else, without a copy for the sender, or
 //! * it was for an earlier user with the same id, who was erased.
 //!
-//! A *dismissal* ends a group, and a new group can then have its id. An *item* is an entry of the log, such
-//! as a message, a recall or an *amendment* (an edit, a reaction or a similar change of a message).
-//!
 //! A message has two times. Its id contains the time at which the id was made. Its timestamp `at` says when a
 //! node accepted it, and is the one that is compared with joins and leaves.
 //!

@@ -3,8 +3,7 @@
 //! [`token`](crate::token) checks the signature and the lifetime of a token. This module checks the stored
 //! state of the account.
 //!
-//! That state consists of *facts*: replicated settings, of which the latest for each key wins. A fact without
-//! a value says that the setting was unset. An *invitation* is a URL that signs a user in once. A token or an
+//! That state consists of facts. A fact without a value says that the setting was unset. A token or an
 //! invitation is identified by its user and its time of issue.
 
 use crate::{
@@ -48,9 +47,6 @@ pub struct Account {
 
 impl Account {
     /// Reads the account of a user, who need not be registered.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub fn read(view: View<'_>, user: &UserKey) -> Result<Self> {
         let keys = [
             deactivation(user),
@@ -70,9 +66,6 @@ impl Account {
     }
 
     /// The times at which the user's ban, deactivation and removal last changed, and the end of the ban.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub fn changes(view: View<'_>, user: &UserKey) -> Result<Vec<Timestamp>> {
         let facts =
             view.store.facts_of(&[FactKey::Banned(user.clone()), deactivation(user), removal(user)])?;
@@ -99,9 +92,6 @@ impl Account {
     }
 
     /// Whether the user's token or invitation with this time of issue was revoked or signed out.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub fn is_revoked(&self, view: View<'_>, issued: Timestamp) -> Result<bool> {
         if self.valid_from.is_some_and(|from| issued < from) {
             return Ok(true);
@@ -115,9 +105,6 @@ impl Account {
 }
 
 /// Why the user's token with this time of issue is not admitted at the time `now`.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn denies_token(
     view: View<'_>,
     user: &UserKey,

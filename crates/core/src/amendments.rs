@@ -1,6 +1,5 @@
-//! Bounds of amendments, which clients and back ends share. An *amendment* is an edit, a reaction, a deletion
-//! for one user, or a change of the *expansion*: the keys and values that an application attaches to a
-//! message. The rules are in `crates/core/src/replica/messages/amending.rs`.
+//! Bounds of amendments, which clients and back ends share. The rules are in
+//! `crates/core/src/replica/messages/amending.rs`.
 
 use crate::log::Keys;
 

@@ -1,5 +1,4 @@
-//! Limits of a chatroom's *attributes*, the keys and values that are set in a room, for clients and back
-//! ends.
+//! Limits of a chatroom's attributes, for clients and back ends.
 
 use crate::shares::SharedLimit;
 

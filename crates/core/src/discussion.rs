@@ -6,7 +6,7 @@
 //! `RC:DizNtf`. The notice follows a join and precedes a removal, so the users concerned receive it, too.
 //!
 //! The module also limits how many invitations a user can make, to discussions and to hosted groups alike. It
-//! counts them in *facts*: replicated settings with a key, of which the latest wins.
+//! counts them in facts.
 //!
 //! This module only decides. It returns the [`Requests`] that the caller sends to the state machine. A
 //! parameter `by` is the user who makes a change.
@@ -79,9 +79,6 @@ enum Notice {
 
 impl Discussion {
     /// Reads the state of a discussion. It has no members if it does not exist.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub fn read(view: View<'_>, key: GroupKey) -> StoreResult<Self> {
         let name = read::group_name(view, &key)?.unwrap_or_default();
         let open = read::group_setting(view, &key, GroupSetting::InvitationsClosed)?.is_none();
@@ -283,9 +280,8 @@ fn gone_before_admin(view: View<'_>, key: &GroupKey, members: &[Member]) -> Stor
     Ok(gone)
 }
 
-/// Checks that `by` may invite these users to a discussion or a hosted group (one with an owner and
-/// managers), and returns the requests that count the invitations against the limits of `by`. These requests
-/// need feature level 2, a version of the data format that all nodes must support.
+/// Checks that `by` may invite these users to a discussion or a hosted group, and returns the requests that
+/// count the invitations against the limits of `by`. These requests need feature level 2.
 ///
 /// # Errors
 /// If `by` may not reach one of the users, has invited one of them to [`MAX_INVITATIONS`] discussions that
@@ -380,9 +376,6 @@ fn count_unregistered(
 }
 
 /// Those of `users` who are not registered.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn unregistered(view: View<'_>, users: &[UserKey]) -> StoreResult<Vec<UserKey>> {
     let keys: Vec<_> = users.iter().cloned().map(FactKey::Registered).collect();
     let registrations = users.iter().zip(view.store.facts_of(&keys)?);

@@ -8,9 +8,6 @@ pub type DecodeError = postcard::DeserializerError<postcard::UnexpectedEnd, !>;
 pub type EncodeError = postcard::SerializerError<!, !>;
 
 /// Returns `prefix`, followed by the encoded value.
-///
-/// # Errors
-/// If the value cannot be encoded.
 pub fn with_prefix(mut prefix: Vec<u8>, value: &impl Serialize) -> Result<Vec<u8>, EncodeError> {
     postcard::to_extend(value, &mut prefix)?;
     Ok(prefix)

@@ -1,10 +1,7 @@
 //! Test only: deliberate bugs that tests switch on in the state machine. The simulator must detect every one
 //! of them. A running node has none.
 //!
-//! Each variant says what the faulty node does. An *item* is the unit of replication, such as a message or
-//! a *fact* (a setting with a key). Its *author* is the node that accepted it. The author numbers facts and
-//! other items in two *series*, and begins a new *epoch* with new series if its disk may have lost items.
-//! A *cursor* is the version vector of what a device has received. `docs/glossary.md` explains further terms.
+//! Each variant says what the faulty node does.
 
 /// A rule that is broken on purpose.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -33,7 +30,7 @@ pub enum Fault {
     SilentRooms,
     /// Sends messages that are for some members to all members of the group.
     DirectedToAll,
-    /// Writes no second rows (index entries by time of storage) for messages that are stored late.
+    /// Writes no second rows for messages that are stored late.
     ForgetLate,
     /// The store lists no item under its author.
     ForgetAuthors,

@@ -5,7 +5,7 @@
 //! | module | content |
 //! | --- | --- |
 //! | [`model`] | users, conversations, messages, time |
-//! | [`log`] | items (the units of replication), version vectors, facts (replicated settings) |
+//! | [`log`] | items, version vectors, facts |
 //! | [`account`] | who is admitted |
 //! | [`access`] | who sees which message |
 //! | [`notification`] | which messages cause push notifications |

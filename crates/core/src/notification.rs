@@ -1,6 +1,6 @@
 //! Notification levels: which messages cause push notifications.
 //!
-//! A user's level for a conversation is stored in two *facts*, which are replicated settings:
+//! A user's level for a conversation is stored in two facts:
 //!
 //! * The *switch*, [`DoNotDisturb`](ConversationSetting::DoNotDisturb), has the levels that mute: a time for
 //!   `Never`, and the level's number for the others. Clients show every value of it as muted.
@@ -101,9 +101,6 @@ pub struct Interest {
 
 impl Interest {
     /// Reads a user's interest in a conversation. `None` is for notifications that belong to no conversation.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub fn read(
         view: View<'_>,
         user: &UserKey,
@@ -130,9 +127,6 @@ impl Interest {
     /// The times of the last changes of the user's account, the user's block of `sender`, the conversation's
     /// switch, and the level of its kind. `Levels::change` writes the switch with every level, so the
     /// exemption is not read.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub fn changes(
         view: View<'_>,
         user: &UserKey,
@@ -158,9 +152,6 @@ impl Interest {
 
 /// Whether `user` has blocked the sender of a message. A message that the back end sends in the sender's name
 /// never counts as blocked.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn is_from_blocked(view: View<'_>, user: &UserKey, message: &Message) -> Result<bool> {
     Ok(!message.flags.has(Flags::FROM_SERVER) && permissions::has_blocked(view, user, message.from.id())?)
 }
@@ -212,9 +203,6 @@ impl Level {
 }
 
 /// A user's level for all conversations of the kind with this number.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn of_kind(view: View<'_>, user: &UserKey, kind: u8) -> Result<Level> {
     Ok(recorded(view.store.fact(&kind_key(user, kind))?.as_ref()))
 }
@@ -268,9 +256,6 @@ pub struct Levels {
 
 impl Levels {
     /// Reads a user's levels for a conversation.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub fn read(view: View<'_>, user: &UserKey, conversation: &Conversation) -> Result<Self> {
         let keys = [
             switch_key(user, conversation),

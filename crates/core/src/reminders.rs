@@ -63,9 +63,6 @@ pub fn concerns(message: &Message) -> bool {
 }
 
 /// The reminders that a message causes.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn of(
     view: View<'_>,
     asker: &Asker,

@@ -1,5 +1,5 @@
 //! The traits for an adapter of another client protocol. The adapter acts as a native client in an ordinary
-//! session of the *edge*, the part of a node that serves clients.
+//! session of the edge.
 
 use super::{
     Edge,

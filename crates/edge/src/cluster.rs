@@ -1,7 +1,7 @@
 //! Processes the frames of the other nodes' edges, and reports this node's state to them every second.
 //!
-//! The *edge* is the part of a node that serves clients. Its *report* has its load and its readiness, so that
-//! other nodes know where clients can connect.
+//! The *report* of an edge has its load and its readiness, so that other nodes know where clients can
+//! connect.
 
 use crate::{
     Edge,

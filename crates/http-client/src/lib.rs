@@ -155,9 +155,6 @@ impl Client {
     }
 
     /// Sends a request and waits at most `timeout` for the head of the response. The caller limits the rest.
-    ///
-    /// # Errors
-    /// See [`Error`].
     pub fn stream(
         &self,
         request: Request<Body>,
@@ -195,9 +192,6 @@ async fn read_body(mut body: Incoming, max: usize) -> Result<Bytes, Error> {
 /// Like [`Client::send`] with the default options, for code that is not asynchronous.
 ///
 /// The request runs on a thread and a connection of its own. `Duration::MAX` waits without a limit.
-///
-/// # Errors
-/// See [`Error`].
 pub(crate) fn send_blocking(
     request: Request<Bytes>,
     timeout: Duration,

@@ -1,16 +1,13 @@
 //! Compares the data of this node with that of its peers, and repeats lost recalls.
 //! [`hongyan_core::agreement`] makes the decisions.
 //!
-//! Two nodes compare their logs in *steps*, each for one range of *items*, the units of replication.
-//! The *horizon* says what retention may have deleted on some node, so that this does not count as a
-//! difference. A difference is *lasting* if replication does not remove it. A node has a *gap* if it lacks
-//! items that it has written itself.
+//! Two nodes compare their logs in *steps*, each for one range of items. The *horizon* says what retention
+//! may have deleted on some node, so that this does not count as a difference. A difference is *lasting* if
+//! replication does not remove it. A node has a *gap* if it lacks items that it has written itself.
 //!
-//! A *recall* removes the content of a message for everybody. It is *lost* if it has not taken effect on this
-//! node. The node then writes it again.
+//! A recall is *lost* if it has not taken effect on this node. The node then writes it again.
 //!
-//! A *note* is a value in the store that is not replicated. Notes are written with `Store::clean`, also
-//! inside of `Hub::read`.
+//! Notes are written with `Store::clean`, also inside of `Hub::read`.
 
 use crate::{
     Hub, follow,

@@ -1,8 +1,8 @@
 //! The store thread. It writes one batch at a time, with one fsync each. Meanwhile, the state machine
 //! collects the next batch.
 //!
-//! The *driver* is the task that runs the state machine. It leaves a batch with [`Appender::append`], and
-//! collects the outcome with [`Appender::result`] in a later round of its loop.
+//! The driver leaves a batch with [`Appender::append`], and collects the outcome with [`Appender::result`] in
+//! a later round of its loop.
 //!
 //! Invariant: a batch can grow until the store begins to write it, and not afterwards.
 

@@ -1,10 +1,10 @@
 //! Removes the attributes of chatrooms that have closed.
 //!
-//! An *attribute* is a key with a value that is attached to a chatroom. Reads ignore it from the moment at
-//! which its room closes. Without its removal, its text would stay in the store.
+//! Reads ignore an attribute from the moment at which its room closes. Without its removal, its text would
+//! stay in the store.
 //!
-//! Each attribute is a *fact*, a replicated setting. The store sorts facts by key, so all attributes are
-//! adjacent, and so are those of one room. A removed attribute is a fact without a value.
+//! Each attribute is a fact. The store sorts facts by key, so all attributes are adjacent, and so are those
+//! of one room. A removed attribute is a fact without a value.
 
 use crate::{ActionError, Hub};
 use hongyan_core::{

@@ -1,8 +1,7 @@
-//! Writes blocks together with their webhook events. A *block* is one user's refusal of another user's
-//! private messages and notifications.
+//! Writes blocks together with their webhook events.
 //!
-//! A block is stored as a fact, a replicated setting. Webhooks are fed from the log, but get no facts. The
-//! event of a block for the webhook `changes` is therefore a log item of its own.
+//! A block is stored as a fact. Webhooks are fed from the log, but get no facts. The event of a block for the
+//! webhook `changes` is therefore a log item of its own.
 
 use crate::{ActionError, Hub};
 use hongyan_config::webhooks::CHANGES_LEVEL;
@@ -22,9 +21,6 @@ pub const UNBLOCKED: &str = "user.unblocked";
 impl Hub {
     /// Records that `user` blocks `others` since a time. `None` ends these blocks. Only a block that begins
     /// or ends has an event, and only if the app wants these events and all nodes support them.
-    ///
-    /// # Errors
-    /// If the store cannot be read, or a change was refused.
     pub async fn set_blocks(
         &self,
         user: &UserKey,

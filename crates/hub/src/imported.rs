@@ -2,9 +2,9 @@
 //! them.
 //!
 //! An *old token* is one that the other service has issued. It stands for a token of ours, which is verified
-//! in its place, so both end together. Each old token has a *record*, a replicated value. The record's name
-//! is a hash of the old token. Its value is our token, encrypted with another hash of the old token. The
-//! store therefore reveals neither token.
+//! in its place, so both end together. Each old token has a record. The record's name is a hash of the old
+//! token. Its value is our token, encrypted with another hash of the old token. The store therefore reveals
+//! neither token.
 
 use crate::{
     Hub,
@@ -91,9 +91,6 @@ impl OldToken {
     }
 
     /// The token for which it stands. `None` if it was not imported.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub fn read(&self, view: read::View<'_>) -> Result<Option<String>, StoreError> {
         Ok(view.store.fact(&self.record())?.and_then(|record| self.open(&record)))
     }
@@ -167,9 +164,6 @@ impl Hub {
 
     /// The id of the message that an application calls `text`, which can be its id at the other service. See
     /// [`read::message_id`].
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub async fn message_id(
         &self,
         app: &str,

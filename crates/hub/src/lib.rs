@@ -4,9 +4,7 @@
 //! and carries out its effects: it hands batches to the store thread, entries to sessions, and frames to
 //! links. It never waits for a socket or the disk. [`Hub`] is the handle for all other modules.
 //!
-//! An *item* is the unit of replication, such as a message or a setting. A *batch* is the items of one
-//! commit. A *session* is the connection of a device, and an *entry* is what it receives, such as a message.
-//! A *link* is the connection to another node, and carries *frames*.
+//! A *batch* is the items of one commit.
 //!
 //! A client's message arrives in a [`Job::Inputs`]. The driver passes it to the state machine, and the batch
 //! with its item to `appender`. After the commit, the answer and the entries go to the [`Port`]s of sessions,
@@ -195,9 +193,6 @@ pub struct HubOptions {
 
 impl Hub {
     /// Starts the driver and the store thread. When the driver ends, the returned channel gets the reason.
-    ///
-    /// # Errors
-    /// If the store cannot be read, or no thread can be started.
     pub fn start(
         store: Arc<dyn Store>,
         options: HubOptions,
@@ -259,9 +254,6 @@ impl Hub {
     }
 
     /// Sends a request on behalf of `user` and waits for the answer. By then, all its changes are on disk.
-    ///
-    /// # Errors
-    /// Why the request was refused.
     pub async fn call(&self, user: UserKey, request: Request) -> Result<Answer, Refused> {
         self.call_all(vec![(user, request)]).await.pop().unwrap_or(Err(Refused::Busy(BUSY_RETRY)))
     }
@@ -317,9 +309,6 @@ impl Hub {
     }
 
     /// Runs `read` on the blocking thread pool. It sees all items that the state machine has processed.
-    ///
-    /// # Errors
-    /// If `read` fails or panics.
     pub fn read<T, F>(&self, read: F) -> impl Future<Output = Result<T, StoreError>> + Send
     where
         T: Send + 'static,
@@ -433,9 +422,6 @@ impl Hub {
     }
 
     /// Deletes up to `limit` items that were stored before `before`. Returns whether there are more.
-    ///
-    /// # Errors
-    /// If the store fails.
     pub async fn trim(&self, before: Timestamp, limit: usize) -> Result<bool, StoreError> {
         self.read(move |view| view.store.trim(before, limit)).await
     }

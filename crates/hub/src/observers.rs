@@ -1,11 +1,8 @@
 //! What features can learn about the state machine: its progress, its peers, the owner nodes of users, and
 //! the events of chatrooms.
 //!
-//! The *driver* is the loop that runs the state machine, the `Replica`. It publishes a few values in
-//! [`Observers`]. All other questions run in the driver, through [`Hub::inspect`].
-//!
-//! An *item* is the unit of replication. A `Vector` is a version vector of items. A peer is *linked* while it
-//! is connected, and then reports the vector of what it has stored.
+//! The driver publishes a few values in [`Observers`]. All other questions run in the driver, through
+//! [`Hub::inspect`].
 
 use super::{Hub, Job};
 use crate::follow::Readers;
@@ -138,8 +135,8 @@ impl Hub {
         self.unlinked().await.is_some_and(|nodes| nodes.is_empty())
     }
 
-    /// Waits until the linked nodes have stored all facts (replicated settings) that this node has, and this
-    /// node has all that they had stored by then. Returns a vector of these facts, or `None` after 3 s.
+    /// Waits until the linked nodes have stored all facts that this node has, and this node has all that they
+    /// had stored by then. Returns a vector of these facts, or `None` after 3 s.
     pub async fn settle(&self) -> Option<Vector> {
         let settled = async {
             let facts = self.inspect(stored_facts).await?;
@@ -294,9 +291,6 @@ impl Hub {
 
     /// Runs `load`, which has to put the stored apps into effect. Then tells the state machine up to which
     /// item the apps are applied, so that it delivers the messages that have waited for a changed app.
-    ///
-    /// # Errors
-    /// The error of `load`.
     pub async fn apply_apps<E>(&self, load: impl Future<Output = Result<(), E>>) -> Result<(), E> {
         // Taken before `load`, so that `load` sees every change of an app up to this position.
         let end = self.inspect(|replica| replica.position().seq).await;

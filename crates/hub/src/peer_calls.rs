@@ -90,9 +90,6 @@ impl PeerCalls {
     }
 
     /// Calls a service of a node. The call is never repeated. `timeout` includes the wait for a free slot.
-    ///
-    /// # Errors
-    /// See [`CallError`].
     pub async fn call<Q: Serialize + ?Sized, A: DeserializeOwned>(
         &self,
         node: NodeId,

@@ -1,10 +1,4 @@
-//! The interface through which the driver reaches a session. The edge, which serves the connections of
-//! clients, implements it.
-//!
-//! The *driver* is the task that runs the state machine, in rounds that are called *turns*. An *entry* is
-//! something that a device must not miss, such as a message. A *cursor* stands for all entries that a device
-//! has received. A *session* is the connection of one device. It first *catches up*: it gets the entries that
-//! its cursor does not cover. Then it is *live*.
+//! The interface through which the driver reaches a session. The edge implements it.
 
 use crate::ReadQuota;
 use hongyan_core::{

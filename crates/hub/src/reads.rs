@@ -133,9 +133,6 @@ impl Reads {
 
     /// Runs `read` at the expense of `quota`. Reads without a quota start at once. Use them only for the node
     /// itself.
-    ///
-    /// # Errors
-    /// If `read` fails or panics.
     pub async fn run<T, F>(&self, quota: Option<&Arc<ReadQuota>>, read: F) -> Result<T, StoreError>
     where
         T: Send + 'static,
@@ -146,9 +143,6 @@ impl Reads {
 
     /// Like [`Self::run`], for a device that connects or catches up. Other reads wait for at most one of
     /// these per thread and stage.
-    ///
-    /// # Errors
-    /// If `read` fails or panics.
     pub async fn run_catch_up<T, F>(
         &self,
         stage: Stage,
@@ -173,9 +167,6 @@ impl Reads {
 
     /// Like [`Self::run`], for a caller who holds a lock, and has waited for its quota before taking that
     /// lock.
-    ///
-    /// # Errors
-    /// If `read` fails or panics.
     pub async fn run_admitted<T, F>(&self, admission: Admission, read: F) -> Result<T, StoreError>
     where
         T: Send + 'static,

@@ -1,9 +1,9 @@
 //! Lets a full node obey the recalls of other nodes.
 //!
-//! A node is *full* if its store refuses messages. A *recall* removes the content of a message. Items are
-//! replicated in order, so a recall waits behind the messages that a full node refuses. The node therefore
-//! asks its peers for the recalls that it lacks, and repeats those whose messages it has. Its own recalls may
-//! use the disk space that is kept in reserve (`crates/core/src/replica/serving/reserve.rs`).
+//! A node is *full* if its store refuses messages. Items are replicated in order, so a recall waits behind
+//! the messages that a full node refuses. The node therefore asks its peers for the recalls that it lacks,
+//! and repeats those whose messages it has. Its own recalls may use the disk space that is kept in reserve
+//! (`crates/core/src/replica/serving/reserve.rs`).
 
 use crate::{
     Hub,

@@ -20,9 +20,6 @@ pub const MAX_RECORD: usize = 256 << 10;
 
 impl Hub {
     /// The value of a record.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub async fn record<T>(&self, table: Table, owner: &UserKey, name: &str) -> Result<Option<T>, StoreError>
     where
         T: DeserializeOwned + Send + 'static,
@@ -33,9 +30,6 @@ impl Hub {
     }
 
     /// All records of one owner, in the order of their names.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub async fn records<T>(&self, table: Table, owner: &UserKey) -> Result<Vec<Record<T>>, StoreError>
     where
         T: DeserializeOwned + Send + 'static,
@@ -46,9 +40,6 @@ impl Hub {
 
     /// Passes all records of a table to `visit`, in the order of app, owner and name. Reads `page` records at
     /// a time.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub async fn each_record<T>(
         &self,
         table: Table,

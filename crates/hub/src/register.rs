@@ -1,5 +1,4 @@
-//! Writes *facts*: replicated settings with a key and a value, such as the name of a user or a ban. Of two
-//! facts with the same key, the later one wins. The value `None` is a *removal*.
+//! Writes facts, such as the name of a user or a ban. The value `None` is a *removal*.
 
 use super::Hub;
 use hongyan_core::{
@@ -39,9 +38,6 @@ impl Hub {
     /// A full store refuses new values, but still accepts removals. If a new value replaces a fact with
     /// another key, list it before the removal of that fact: the removal is then skipped if the new value is
     /// refused.
-    ///
-    /// # Errors
-    /// If the store cannot be read, or a change was refused.
     pub async fn set(&self, facts: Vec<(FactKey, Option<FactValue>)>) -> Result<(), ActionError> {
         let mut requests = self.requests_to_set(facts).await?;
 
@@ -112,9 +108,6 @@ impl Hub {
     }
 
     /// Registers a user, unless this has already been done, and sets the name and picture that are given.
-    ///
-    /// # Errors
-    /// If the store cannot be read, or the change was refused.
     pub async fn register(
         &self,
         user: &UserKey,
@@ -137,9 +130,6 @@ impl Hub {
 
     /// Sets the name and picture that are given. `by` is the user who makes the change. It is named in
     /// the event that tells the app's back end of the change.
-    ///
-    /// # Errors
-    /// If the store fails.
     pub async fn rename_user(
         &self,
         user: &UserKey,

@@ -1,12 +1,10 @@
 //! Tells features which [records](hongyan_core::log::FactKey::Record) have changed, whichever node has
 //! written them.
 //!
-//! A *record* is a replicated setting, whose key is a table, an owner and a name. A *feature* is a part of
-//! the server that keeps its state in records, such as push. It learns only which keys have changed, and
-//! reads the values itself.
+//! A *feature* is a part of the server that keeps its state in records, such as push. It learns only which
+//! keys have changed, and reads the values itself.
 //!
-//! Other subscriptions announce registrations, names, read marks of groups, and items with files. An *item*
-//! is the unit of replication, such as a message or one write of a record.
+//! Other subscriptions announce registrations, names, read marks of groups, and items with files.
 
 use super::Hub;
 use futures_util::{FutureExt as _, future::select_all};

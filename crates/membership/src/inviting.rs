@@ -2,8 +2,8 @@
 //!
 //! 1. For the first invitation, `open_cluster` gives a single node its keys, and restarts it with links.
 //! 2. `create_invitation` returns a secret text, which the operator passes to the new machine.
-//! 3. The new machine connects as a *guest*. `admit` checks its request, and answers with a certificate,
-//!    the *roster* (the list of the members) and the shared settings.
+//! 3. The new machine connects as a *guest*. `admit` checks its request, and answers with a certificate, the
+//!    roster and the shared settings.
 
 use super::{
     Membership, Parts, address,

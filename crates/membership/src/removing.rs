@@ -1,7 +1,6 @@
 //! Shuts nodes out of the cluster for good.
 //!
-//! The *roster* lists the members and the removed nodes. Each node stores it, and refuses links of the
-//! latter.
+//! Each node stores the roster, and refuses links of the removed nodes.
 
 use super::{
     INTERVAL, Membership, TIMEOUT,

@@ -1,8 +1,7 @@
 //! Collects frames for a few milliseconds on long links that lose packets.
 //!
-//! A link is the QUIC connection of two nodes, and a *lane* is one of its streams. Each lost packet holds up
-//! its lane for a round trip, and again if the retransmission is lost. Fewer, fuller packets make that rarer.
-//! Links without loss do not wait.
+//! Each lost packet holds up its lane for a round trip, and again if the retransmission is lost. Fewer,
+//! fuller packets make that rarer. Links without loss do not wait.
 //!
 //! The writer of a lane pauses between two writes. Frames wait in the lane's queue meanwhile, so their order
 //! does not change.

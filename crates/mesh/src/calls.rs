@@ -21,8 +21,7 @@ use tokio::{
     sync::{OwnedSemaphorePermit, Semaphore},
 };
 
-/// The first feature level (a number that grows with what a version supports) whose nodes accept these
-/// streams.
+/// The first feature level whose nodes accept these streams.
 const MIN_LEVEL: u32 = 2;
 /// Calls that a node has open with one peer. Further ones wait.
 pub const MAX_CALLS: u32 = 64;

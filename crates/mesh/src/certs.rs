@@ -194,9 +194,6 @@ pub fn issue(dir: &Path, options: &Issue<'_>) -> Result<CertificateFiles, CertsE
 }
 
 /// Checks that a name can be that of a node.
-///
-/// # Errors
-/// If it cannot.
 pub fn check_name(node: &str) -> Result<(), CertsError> {
     if !is_name(node) || node.eq_ignore_ascii_case("ca") {
         return Err(CertsError::BadName(node.to_owned()));

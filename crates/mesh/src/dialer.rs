@@ -1,8 +1,7 @@
 //! Decides when to connect to which node.
 //!
-//! A [`Target`] is something to dial. The main kinds are *seeds*, which are configured addresses,
-//! and *nodes*, which are known members. A *link* is the connection with a node: a direct one, or a *relayed*
-//! one, which other nodes carry. The dialer never gives up on a target without a link, so the sides of a
+//! A [`Target`] is something to dial. The main kinds are *seeds*, which are configured addresses, and
+//! *nodes*, which are known members. The dialer never gives up on a target without a link, so the sides of a
 //! partition find each other however long it lasts.
 //!
 //! Nodes that were known before the start are *remembered*. They are dialed, so that the cluster does not

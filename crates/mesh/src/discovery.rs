@@ -1,8 +1,7 @@
 //! Exchanges routes and addresses with the peers, and passes them on to the dialer.
 //!
 //! A *route* leads to a node through other nodes. Each node sends its direct peers an *announcement*: the
-//! nodes that it reaches, and the addresses that it knows. The *dialer* decides when to connect to which
-//! node.
+//! nodes that it reaches, and the addresses that it knows.
 
 use super::{connect::lookup, shared::Shared};
 use hongyan_core::model::NodeId;

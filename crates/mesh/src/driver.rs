@@ -1,7 +1,6 @@
 //! The tasks of a mesh. They accept and open connections, run the failure detector and reload certificates.
 //!
-//! A *link* is the connection with a node; a *relayed* one is carried by other nodes. The *dialer* decides
-//! when to connect to which node. The failure detector, [`Swim`], decides which nodes are live members.
+//! The failure detector, [`Swim`], decides which nodes are live members.
 
 use super::{
     admission::{HandshakeLimiter, HandshakePermit},

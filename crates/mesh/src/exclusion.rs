@@ -1,5 +1,4 @@
-//! Applies the *roster* to links: the list of the nodes that a cluster has admitted, and of those it has
-//! removed.
+//! Applies the roster to links.
 //!
 //! Invariant: two nodes exchange their rosters before their link carries anything. A node that was away thus
 //! closes its link with a removed node before it gets newer data from the others.

@@ -11,8 +11,7 @@
 //!   adds the link ◄─────────────────────────────── welcome
 //! ```
 //!
-//! A *hello* describes a node. The *roster* lists the admitted and the removed nodes. A *welcome* accepts the
-//! peer.
+//! A *hello* describes a node. A *welcome* accepts the peer.
 //!
 //! It does not matter which side has dialed. To refuse the connection, a node closes it with a reason.
 

@@ -107,9 +107,6 @@ const SWIM_QUEUE: usize = 1_024;
 const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Loads and verifies the certificates of a node like [`Mesh::bind`], without binding a socket.
-///
-/// # Errors
-/// If they cannot be used.
 pub fn check_certificates(options: &MeshOptions) -> Result<(), MeshError> {
     Tls::load(&options.certs, &options.node, Some(&trust::Trust::load(&options.roster, &options.node)?))?;
     Ok(())
@@ -294,9 +291,6 @@ pub struct MeshHandle {
 
 impl MeshHandle {
     /// The address to which the socket is bound.
-    ///
-    /// # Errors
-    /// If the operating system does not report it.
     pub fn local_addr(&self) -> std::io::Result<SocketAddr> {
         self.shared.endpoint.local_addr()
     }

@@ -1,8 +1,7 @@
 //! A link: its queues, and the tasks that transfer frames.
 //!
-//! A *link* is the QUIC connection with a peer, and a *lane* is a stream of it for one kind of frames. Each
-//! lane has a queue, a writer and a reader. [`Link::send`] queues a frame, and the tasks in [`transfer`] send
-//! it. If one of the tasks ends, the whole link ends.
+//! Each lane has a queue, a writer and a reader. [`Link::send`] queues a frame, and the tasks in [`transfer`]
+//! send it. If one of the tasks ends, the whole link ends.
 //!
 //! Invariant: the end of a link is reported before the start of the link that replaces it.
 

@@ -2,7 +2,7 @@
 //!
 //! Two nodes can connect to each other at the same time. The one with the smaller id, the *arbiter*, selects
 //! the connection that becomes the link, and the other one follows its decision. There is thus always exactly
-//! one link. A direct link replaces a *relayed* one, which other nodes carry.
+//! one link. A direct link replaces a *relayed* one.
 //!
 //! If two processes use the same name, the one that is a live member keeps it. The other one is accepted
 //! after the first has closed its link or sent a stateless reset, which is QUIC's sign that it has restarted,

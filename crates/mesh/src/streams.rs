@@ -35,8 +35,7 @@ pub(super) fn read_error(error: ReadExactError) -> ConnectError {
     }
 }
 
-/// Waits for at least one frame of a lane (a stream of the link), and adds those that have already arrived.
-/// An error ends the link.
+/// Waits for at least one frame of a lane, and adds those that have already arrived. An error ends the link.
 pub(super) async fn next_frames(
     connection: &Connection,
     lane: &str,

@@ -1,5 +1,4 @@
-//! The tasks that transfer the frames of a link. A link has several *lanes*: QUIC streams with their own
-//! queue and priority.
+//! The tasks that transfer the frames of a link.
 //!
 //! A writer combines the queued frames of its lane into one write. A reader passes on all frames that arrive
 //! together as one [`Event::Frames`], which the node hands to its hub. Each task returns the reason for which

@@ -123,9 +123,6 @@ impl Providers {
 
 /// Checks that a provider is reachable and accepts the client. It blocks, and must not be called in a
 /// runtime.
-///
-/// # Errors
-/// What is wrong.
 pub fn check(oidc: Registration<'_>, redirect_uri: &str) -> Result<(), String> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
     let runtime = runtime.map_err(|error| error.to_string())?;

@@ -8,7 +8,7 @@
 //! it. What the session receives meanwhile waits in its *tap*. A *move* hands a client over to another node.
 //!
 //! A browser stores only a time, which it sends with each pull. The server uses that time to look up the
-//! browser's *cursor*, which says what it has received (see `devices`).
+//! browser's cursor (see `devices`).
 
 use super::{
     GROUP_LIMITS, Shared, devices,

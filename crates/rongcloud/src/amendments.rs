@@ -1,8 +1,7 @@
 //! Expansions of messages, and deleting messages for oneself.
 //!
-//! An *expansion* is a map of keys and values that is attached to a message. In the vendor's protocol, a
-//! change of it is a command in the conversation. Here it is an *amendment*: an item of the log that changes
-//! an earlier message.
+//! In the vendor's protocol, a change of an expansion is a command in the conversation. Here it is an
+//! amendment.
 
 use super::{
     conversations::MAX_CHANGES,

@@ -1,7 +1,6 @@
 //! Attributes of chatrooms. The first pull in a room gets all of them, and later pulls get the changes.
 //!
-//! An *attribute* is a key and a value that members set on a room. A *notice* tells a client to pull. An
-//! [`Entry`] is the vendor's form of an attribute.
+//! A *notice* tells a client to pull. An [`Entry`] is the vendor's form of an attribute.
 
 use super::{
     frame::Call,

@@ -1,5 +1,4 @@
-//! Marks conversations as read, and removes them from the list. Both write a *read mark*, which says how far
-//! the user has read.
+//! Marks conversations as read, and removes them from the list. Both write a read mark.
 
 use super::{
     amendments,

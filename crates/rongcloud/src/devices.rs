@@ -1,9 +1,8 @@
-//! The cursors of browsers, which the server keeps for them. A cursor says what a browser has received.
+//! The cursors of browsers, which the server keeps for them.
 //!
 //! The vendor's clients store only a time, and send it with each pull. The server gives each browser a time
-//! that never changes, and uses it as the name of a cursor. Each cursor is stored as a *record*, a named
-//! value of its user that all nodes get. Cursors are cached while they are in use, and written some seconds
-//! after a change.
+//! that never changes, and uses it as the name of a cursor. Each cursor is stored as a record of its user.
+//! Cursors are cached while they are in use, and written some seconds after a change.
 
 use hongyan_core::{
     log::{Table, Vector},

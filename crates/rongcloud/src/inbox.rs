@@ -1,7 +1,5 @@
 //! The entries of a session, from their arrival until the client has confirmed them.
 //!
-//! An *entry* is a message, a recall, a read mark or a gap. A *cursor* says which entries a device has.
-//!
 //! The client learns of entries by a notice, pulls a page of them, and confirms it. Entries that have no form
 //! in the vendor's protocol count as confirmed once all earlier ones are.
 //!

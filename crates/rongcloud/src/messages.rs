@@ -5,7 +5,7 @@
 //! sorted by it.
 //!
 //! [`Down`] is the vendor's form of a message for a client. A *gap* stands for messages that a client has
-//! missed, and an *expansion* is a map of keys and values that is attached to a message.
+//! missed.
 
 use super::{dialect::Dialect, harmful, schema::Down};
 use hongyan_core::{

@@ -1,9 +1,9 @@
 //! Read receipts that the server makes up, as opposed to those that clients send as messages: the receipts
 //! that a new browser has missed, and those of *version 4*, the form that the vendor's Global UIKit uses.
 //!
-//! All of them are derived from *read marks*, which say how far each user has read, so they also count what
-//! native clients have read. Senders do not receive the read marks of a group. A session therefore watches
-//! its newest own messages, and counts their readers again when a member has read the group.
+//! All of them are derived from read marks, so they also count what native clients have read. Senders do not
+//! receive the read marks of a group. A session therefore watches its newest own messages, and counts their
+//! readers again when a member has read the group.
 
 use super::{
     conversations::{MAX_CHANGES, mark_read},

@@ -1,7 +1,6 @@
 //! Messages, recalls and receipts that a client sends.
 //!
-//! A request of the vendor's protocol is a *call*, and [`Up`] is the message in it. An *expansion* is a map
-//! of keys and values that is attached to a message.
+//! A request of the vendor's protocol is a *call*, and [`Up`] is the message in it.
 //!
 //! Clients have no ids for messages, so the server chooses them. Receipts also mark the conversation as read,
 //! so that unread counts, push and native clients know of them.

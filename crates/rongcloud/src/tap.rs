@@ -1,7 +1,6 @@
 //! Receives the frames of a session instead of its outbox, and keeps them until the client pulls them.
 //!
-//! A *notice* tells the client that there is something to pull. The *driver* is the task that runs the node's
-//! state machine and delivers its frames.
+//! A *notice* tells the client that there is something to pull.
 //!
 //! The driver holds the lock of the session when it takes that of the tap, so code that holds the tap's lock
 //! must not call the session.

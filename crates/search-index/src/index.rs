@@ -129,9 +129,6 @@ impl Index {
     }
 
     /// Deletes the files that belong to no part, and makes all deletions durable.
-    ///
-    /// # Errors
-    /// If the directory cannot be read, or a file cannot be deleted.
     pub fn remove_unused(&self) -> Result<()> {
         let used: BTreeSet<_> = self
             .parts()
@@ -186,9 +183,6 @@ impl Index {
     }
 
     /// Adds the documents of a gap.
-    ///
-    /// # Errors
-    /// If the part cannot be written.
     pub fn add(&self, span: Span, documents: Builder) -> Result<()> {
         self.put(span, documents.finish())
     }

@@ -1,10 +1,9 @@
 //! The acknowledgement record: the last batch that was acknowledged, in a file of its own.
 //!
-//! A *batch* is one commit. The *engine*, fjall, writes it to a *journal*, a file of its write-ahead log.
-//! When the engine opens a journal with an unreadable end, it silently truncates that end. Such an end is
-//! normal after a crash if it was never acknowledged. But a damaged page looks the same, and acknowledged
-//! batches may follow it. Therefore the number of each batch is written to this file after its fdatasync, and
-//! compared when the store is opened.
+//! The engine, fjall, writes each batch to a journal. When the engine opens a journal with an unreadable end,
+//! it silently truncates that end. Such an end is normal after a crash if it was never acknowledged. But a
+//! damaged page looks the same, and acknowledged batches may follow it. Therefore the number of each batch is
+//! written to this file after its fdatasync, and compared when the store is opened.
 //!
 //! The file has two slots in different disk blocks. They are written in turn, each with a checksum, so a torn
 //! write leaves the previous slot intact. `pwrite` is called after every batch, fdatasync only every two

@@ -1,8 +1,7 @@
 //! Appends a batch to the log of the embedded store.
 //!
 //! The caller passes a batch of items. The core's indexer plans the changes of the log and its indexes, and
-//! [`Rows`] writes them with one fdatasync. The *engine* is fjall, a key-value store that consists
-//! of *keyspaces*.
+//! [`Rows`] writes them with one fdatasync.
 //!
 //! Invariants: there is one writer; after a failed write, it writes nothing more.
 

@@ -1,8 +1,8 @@
 //! Backpressure: delays appends while the engine writes tables more slowly than messages arrive.
 //!
-//! The engine, fjall, collects new rows in memory, in *memtables*. One of its threads writes full memtables
-//! to disk as tables, and merges tables. During a long merge, memtables wait in memory. Without a delay, they
-//! can grow to gigabytes. Delaying appends also leaves more CPU time for the merge.
+//! The engine, fjall, collects new rows in memtables. One of its threads writes full memtables to disk as
+//! tables, and merges tables. During a long merge, memtables wait in memory. Without a delay, they can grow
+//! to gigabytes. Delaying appends also leaves more CPU time for the merge.
 
 use std::{
     sync::atomic::{AtomicBool, Ordering},

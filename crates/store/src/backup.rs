@@ -1,7 +1,7 @@
 //! Adds the store to a backup while it is in use.
 //!
-//! The files are taken from a *snapshot*, a directory of hard links. It has the engine's *tables*, which
-//! never change, and its *journals* (the write-ahead log), which still grow. A *batch* is one commit.
+//! The files are taken from a *snapshot*, a directory of hard links. It has the engine's tables, which never
+//! change, and its journals, which still grow.
 
 use crate::{Embedded, acknowledged::journal_number, check::check_copy, journal, manifest};
 use hongyan_backup::{Damage, Error, Result, Writer};

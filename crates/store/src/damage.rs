@@ -61,7 +61,7 @@ fn name_damage(path: &Path, what: &str) -> StoreError {
     }
 }
 
-/// The error for damage that is in no table. A *table* is a file with sorted rows, and has a checksum.
+/// The error for damage that is in no table.
 fn unknown(path: &Path, what: &str) -> StoreError {
     StoreError::Damaged {
         file: path.into(),

@@ -1,8 +1,8 @@
 //! Which keyspaces have deleted content in their files, so that a purge can skip the others.
 //!
-//! A *purge* rewrites the engine's files, so that deleted content leaves the disk. For each kind of content,
-//! the keyspace `meta` has two *marks*: the number of the last batch (commit) that deleted some, and the
-//! batch up to which it was purged. Without the second number, as after an upgrade, a purge is needed.
+//! For each kind of content, the keyspace `meta` has two *marks*: the number of the last batch (commit) that
+//! deleted some, and the batch up to which it was purged. Without the second number, as after an upgrade, a
+//! purge is needed.
 
 use crate::{
     Embedded,

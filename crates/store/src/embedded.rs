@@ -1,8 +1,7 @@
 //! Opens the embedded store, and implements [`Store`] for it.
 //!
-//! The *engine* is fjall, a key-value store with a journal and one set of sorted tables per *keyspace*. A
-//! *batch* is one commit. [`crate::check`] examines the files before the engine may open them, because the
-//! engine silently drops what it cannot read.
+//! [`crate::check`] examines the files before the engine may open them, because the engine silently drops
+//! what it cannot read.
 
 use crate::{
     Options,

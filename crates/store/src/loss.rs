@@ -1,6 +1,5 @@
-//! Records that a repair may have dropped items. The store's version vector, which has the highest stored
-//! number of each *series* (a sequence of items from one node), still covers them. A marker file therefore
-//! records the loss.
+//! Records that a repair may have dropped items. The store's version vector still covers them. A marker file
+//! therefore records the loss.
 
 use crate::{Embedded, error::io_error};
 use hongyan_core::{
@@ -31,9 +30,6 @@ pub fn has_lost_items(path: &Path) -> bool {
 }
 
 /// Ends [`is_incomplete`], and returns whether it was true. A node may be using the store.
-///
-/// # Errors
-/// If the directory cannot be written.
 pub fn accept_loss(path: &Path) -> Result<bool> {
     match fs::rename(path.join(INCOMPLETE), path.join(ACCEPTED)) {
         Ok(()) => Ok(true),

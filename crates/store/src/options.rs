@@ -1,7 +1,4 @@
 //! Settings of the store and of the engine.
-//!
-//! The engine, fjall, writes each commit to a *journal*, and keeps its rows in *memtables*. It writes full
-//! memtables to disk as sorted *tables*, and merges those. Each *keyspace* has its own memtables and tables.
 
 use crate::{
     codec::{HISTORY, INBOX, KEYSPACES, LOG},

@@ -1,9 +1,9 @@
 //! Reads of all keyspaces but `history` and `inbox`. They use a [`View`]: a snapshot that contains each batch
 //! completely or not at all.
 //!
-//! The log is spread over two keyspaces, whose keys are its positions. `fact_log` has the facts (values with
-//! a key) and the *replacements*: new versions of items, such as recalled messages. `log` has all other
-//! items. Where both have a row, that of `fact_log` is valid.
+//! The log is spread over two keyspaces, whose keys are its positions. `fact_log` has the facts and the
+//! *replacements*: new versions of items, such as recalled messages. `log` has all other items. Where both
+//! have a row, that of `fact_log` is valid.
 
 use crate::{
     Embedded,

@@ -2,8 +2,8 @@
 //! from format 1, and after a repair.
 //!
 //! That is: the lists of each user's groups and of users by name (see [`crate::lists`]), the separate place
-//! of *second rows* (the rows of `history` that are not messages), and the *notes* (rows of the store's own
-//! bookkeeping) that mark items which an older version could not index.
+//! of *second rows* (the rows of `history` that are not messages), and the notes that mark items which an
+//! older version could not index.
 //!
 //! Each step writes ordinary batches and can be repeated, so a rebuild that a crash has interrupted starts
 //! again.

@@ -191,7 +191,7 @@ impl Embedded {
     /// Indexes items with consecutive positions.
     fn reindex_run(&self, mut items: &[Stored]) -> Result<()> {
         let mut indexer = self.indexer;
-        // The stored checkpoints (marks of the time at a position) remain valid, so plan no new ones.
+        // The stored checkpoints remain valid, so plan no new ones.
         indexer.checkpoint_every = u64::MAX;
 
         while let Some(&(first, _)) = items.first() {

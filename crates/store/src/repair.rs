@@ -4,9 +4,8 @@
 //! repair applies these fixes in rounds, until a check finds nothing. It keeps the originals of the files,
 //! and then derives the index rows from the log again.
 //!
-//! The engine, fjall, writes each commit (a *batch*) to a *journal*, and later to the sorted *tables* of
-//! its *keyspaces*. The *log* is the keyspace of the items, from which all other rows are derived. Once a
-//! repair has recorded a loss, later checks ignore it. The operator accepts it separately, see `loss`.
+//! All other rows are derived from the log. Once a repair has recorded a loss, later checks ignore it. The
+//! operator accepts it separately, see `loss`.
 
 use crate::{
     Embedded, Options,

@@ -1,9 +1,8 @@
 //! Frees memtables on another thread.
 //!
-//! A *memtable* holds new rows until the engine, fjall, has written them to disk. The engine then drops it
-//! while it holds a lock that every commit and read needs. Freeing its rows takes tens of milliseconds. The
-//! writer therefore keeps a reference to each memtable until that is the only one left, and then drops it on
-//! another thread.
+//! When the engine has written a memtable to disk, it drops it while it holds a lock that every commit and
+//! read needs. Freeing its rows takes tens of milliseconds. The writer therefore keeps a reference to each
+//! memtable until that is the only one left, and then drops it on another thread.
 
 use fjall::{AbstractTree as _, Keyspace};
 use lsm_tree::Memtable;

@@ -1,7 +1,7 @@
 //! Seals full memtables while the engine's thread is busy, so that this thread does not deadlock.
 //!
-//! A *memtable* holds the new rows of a keyspace. *Sealing* replaces it with an empty one, after which the
-//! engine's background thread writes it to disk. Usually, that thread also seals it.
+//! *Sealing* replaces a memtable with an empty one, after which the engine's background thread writes it to
+//! disk. Usually, that thread also seals it.
 //!
 //! In fjall 3.1, every commit sends that thread a request for each full memtable. The queue has room for
 //! 1,000. If a long merge lets it fill up, the thread later waits for room in its own queue, and no table is

@@ -1,8 +1,7 @@
 //! Keeps the intact blocks of damaged tables.
 //!
-//! A *table* is a file in which the engine keeps sorted rows of a keyspace. It begins with its data blocks.
-//! Each has a header with a magic number and checksums, so it can be found without the table's index
-//! (lsm-tree 3.1, `table/block`).
+//! A table begins with its data blocks. Each has a header with a magic number and checksums, so it can be
+//! found without the table's index (lsm-tree 3.1, `table/block`).
 
 use crate::{
     check::date,

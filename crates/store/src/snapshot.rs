@@ -1,10 +1,9 @@
 //! The files of a running store at one moment, for backups and checks.
 //!
-//! The engine, fjall, writes each commit (a *batch*) to a *journal*, and later to sorted *tables*. Tables
-//! never change and journals only grow, so a snapshot consists of hard links. While they are created, nothing
-//! is appended. The journals are linked first: a batch that the engine moves to a table in the meantime is
-//! then in a journal and in a table, and cannot be missed. What is damaged or missing in the store is so in
-//! the snapshot, too.
+//! Tables never change and journals only grow, so a snapshot consists of hard links. While they are created,
+//! nothing is appended. The journals are linked first: a batch that the engine moves to a table in the
+//! meantime is then in a journal and in a table, and cannot be missed. What is damaged or missing in the
+//! store is so in the snapshot, too.
 
 use crate::{
     Embedded,

@@ -142,17 +142,11 @@ pub struct Standbys {
 
 impl Embedded {
     /// Measures the free space for [`Store::space`](store::Store::space). Each write does this, too.
-    ///
-    /// # Errors
-    /// If the file system does not report it.
     pub fn measure(&self) -> Result<()> {
         self.space.free().map(drop)
     }
 
     /// Writes a small file to find out whether the disk responds.
-    ///
-    /// # Errors
-    /// If the file cannot be written.
     pub fn probe(&self) -> Result<()> {
         let path = self.path.join(PROBE);
         *self.space.probing.lock() = Some(Instant::now());
@@ -162,9 +156,6 @@ impl Embedded {
     }
 
     /// The disk space of the store. Reads the sizes of all files.
-    ///
-    /// # Errors
-    /// If the sizes cannot be read.
     pub fn usage(&self) -> Result<Usage> {
         Ok(Usage {
             used: used(&self.path).map_err(io_error(&self.path))?,

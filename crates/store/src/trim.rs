@@ -1,12 +1,11 @@
 //! Trims the log of the embedded store: deletes old items and their index rows.
 //!
-//! A *checkpoint* records the time at a position of the log. Trimming proceeds up to the last checkpoint that
-//! is old enough.
+//! Trimming proceeds up to the last checkpoint that is old enough.
 //!
 //! Rows of `log` are not deleted one by one: tables with markers of deleted rows would overlap all others,
 //! and merges would write the whole log again. Instead, readers ignore rows up to [`State::trimmed`], and the
-//! engine drops each table of which all rows are that old. Facts (values with a key) can be valid for
-//! years, so they are in a keyspace of their own.
+//! engine drops each table of which all rows are that old. Facts can be valid for years, so they are in a
+//! keyspace of their own.
 //!
 //! `postgres/trim.rs` does the same walk over the old items for the shared store.
 //!

@@ -1,7 +1,7 @@
 //! Looks for damage in the embedded store while it is in use, and saves what a damaged journal had.
 //!
-//! A *journal* is a file of the engine's write-ahead log. Its rows stay in memory until they are written to
-//! *tables*, so a running node can still save them.
+//! The rows of a journal stay in memory until they are written to tables, so a running node can still save
+//! them.
 
 use crate::{
     Embedded, Table,
@@ -21,9 +21,6 @@ use std::{
 
 impl Embedded {
     /// Checks everything except the content of tables, as the next start would.
-    ///
-    /// # Errors
-    /// If files cannot be read or linked.
     pub fn verify_structure(&self) -> Result<Vec<Damage>> {
         let snapshot = self.snapshot()?;
         let findings = check_copy(&snapshot.path)?.into_iter();

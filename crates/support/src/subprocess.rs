@@ -16,9 +16,6 @@ pub struct TempDir(PathBuf);
 
 impl TempDir {
     /// Creates a directory in `parent` that only this user can read. Its name contains `purpose`.
-    ///
-    /// # Errors
-    /// If it cannot be created.
     pub fn new_in(parent: &Path, purpose: &str) -> anyhow::Result<Self> {
         let path = parent.join(format!("hongyan-{purpose}-{}-{}", process::id(), random_hex()?));
         fs::create_dir_all(parent).with_context(|| format!("cannot create {}", parent.display()))?;
@@ -49,9 +46,6 @@ impl Drop for TempDir {
 }
 
 /// Eight random hexadecimal digits.
-///
-/// # Errors
-/// If the system provides no random bytes.
 pub fn random_hex() -> anyhow::Result<String> {
     let mut bytes = [0_u8; 4];
     getrandom::fill(&mut bytes).map_err(|e| anyhow!("cannot get random bytes: {e}"))?;
@@ -59,9 +53,6 @@ pub fn random_hex() -> anyhow::Result<String> {
 }
 
 /// The path of this program.
-///
-/// # Errors
-/// If the system does not provide it.
 pub fn executable() -> anyhow::Result<PathBuf> {
     std::env::current_exe().context("cannot find the path of this program")
 }

@@ -1,4 +1,4 @@
-//! The requests of a TURN client. An *allocation* is a port that the relay opens for its client.
+//! The requests of a TURN client.
 
 use crate::{Credentials, connection::Connection, failure::Failure};
 use std::net::SocketAddr;

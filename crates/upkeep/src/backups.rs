@@ -55,8 +55,7 @@ impl Backups {
         })
     }
 
-    /// Whether the node has finished starting. Until then, it may lack data. A *suspended* node counts too:
-    /// it runs, but serves nobody.
+    /// Whether the node has finished starting. Until then, it may lack data. A suspended node counts too.
     pub(super) fn has_started(&self) -> bool {
         self.services.hub.is_ready() || self.services.hub.is_suspended()
     }

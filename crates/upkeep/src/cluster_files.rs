@@ -1,8 +1,6 @@
 //! The files with which a node belongs to a cluster. All functions block.
 //!
-//! The *roster* has the keys of the cluster's nodes, and the names of the removed ones. A *managed* node was
-//! made a member by `hongyan node`, and also has a file with its cluster settings. The *mesh* is the network
-//! between the nodes.
+//! A *managed* node was made a member by `hongyan node`, and also has a file with its cluster settings.
 
 use crate::decisions::directory::{Identity, identity};
 use anyhow::{Context as _, bail, ensure};

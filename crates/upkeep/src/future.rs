@@ -1,9 +1,9 @@
 //! Timestamps in the store that are later than the clock.
 //!
 //! At a start, they usually mean that the clock is behind, so the node refuses to start. If the clock was
-//! ahead instead, the *note* `future_accepted` says so. A note is a value in the store that is not
-//! replicated. A node writes this note when its clock is set back while it runs. If the node was stopped at
-//! that time, the operator writes it with `hongyan repair --accept-clock`.
+//! ahead instead, the note `future_accepted` says so. A node writes this note when its clock is set back
+//! while it runs. If the node was stopped at that time, the operator writes it with
+//! `hongyan repair --accept-clock`.
 //!
 //! A second note, `followed`, keeps the [confirmation](hongyan_core::replica::Options::followed) that the
 //! clocks of all other members *follow* these timestamps: that their own timestamps continue after them.

@@ -1,14 +1,12 @@
 //! Replaces a damaged store with a copy from the other nodes.
 //!
 //! 1. A peer reads its whole store, and vouches that it is intact and has everything that this node has.
-//! 2. This node *drains*: it moves its clients to other nodes, and stops. After its last write, the peer
-//!    vouches again.
+//! 2. This node drains. After its last write, the peer vouches again.
 //! 3. The node moves its store aside, starts again, and *refills*: it copies everything like a new node.
 //! 4. It verifies the new store, and deletes the old one.
 //!
-//! Nodes compare their data by *version vectors*: the highest number stored in each sequence of
-//! replicated *items*. A vector does not show a *gap*: items that it covers, but that the store lacks. So
-//! gaps are checked separately. `Restart::prepare` moves the store in step 3.
+//! A version vector does not show a *gap*: items that it covers, but that the store lacks. So gaps are
+//! checked separately. `Restart::prepare` moves the store in step 3.
 //!
 //! Invariant: a node that is damaged, or about to give up its store, vouches for nothing. Two nodes therefore
 //! never empty each other.

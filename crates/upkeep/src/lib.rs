@@ -14,10 +14,6 @@
 //! | `backups`, `schedule` | write backups, on request and regularly |
 //! | `retention`, `purge` | delete old items, and remove deleted content from the files |
 //!
-//! The *store* keeps a node's *log* of *items* (messages, settings and so on) and the tables that index it.
-//! It is either *embedded*, in the node's own files, or a shared database. The *mesh* links the node to its
-//! peers.
-//!
 //! Most `tracing` calls of this crate set a target under `hongyan::node`, because the manual documents that
 //! name.
 
@@ -101,8 +97,7 @@ pub struct Upkeep {
 }
 
 impl Upkeep {
-    /// Cancelling `stop` begins the *drain*: the node moves its clients away and shuts down. `restart` ends
-    /// the node and starts it again.
+    /// Cancelling `stop` begins the drain. `restart` ends the node and starts it again.
     pub fn new(
         config: &Config,
         services: &Arc<Services>,

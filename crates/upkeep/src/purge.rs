@@ -1,14 +1,10 @@
 //! Removes erased, recalled and expired content from the files of a node: every `retention.purge`, and on
 //! request.
 //!
-//! A deletion alone leaves the content in the files of the store. A *purge* finishes all pending deletions,
-//! and rewrites these files. It also drops *superseded facts*: replicated settings that a later value has
-//! replaced.
+//! A deletion alone leaves the content in the files of the store. A purge finishes all pending deletions, and
+//! rewrites these files. It also drops the facts that later ones have superseded.
 //!
 //! `hongyan purge` covers the cluster: the other nodes prepare, this node purges, and then the others do.
-//!
-//! An *erasure* deletes what one user has written. A store is either the node's own files, or a *shared*
-//! database that several nodes use. A node is *linked* if this node has a connection to it.
 
 use crate::{
     Services, Storage, blocking,

@@ -3,10 +3,9 @@
 //!
 //! Each step writes only if the log has grown or something is due, so an idle node writes nothing.
 //!
-//! A *checkpoint* records the time at some position of the log. The log is trimmed up to the last checkpoint
-//! that is old enough, so messages need a later checkpoint to expire. Messages that reached this node late
-//! lie further on in the log, and are deleted separately. A fact (a replicated setting) is *superseded* once
-//! a later one has the same key.
+//! The log is trimmed up to the last checkpoint that is old enough, so messages need a later checkpoint to
+//! expire. Messages that reached this node late lie further on in the log, and are deleted separately. A fact
+//! is *superseded* once a later one has the same key.
 
 use crate::decisions::retention::{Periods, expiry};
 use hongyan_config::RetentionConfig;

@@ -1,12 +1,11 @@
 //! Reads the store and the search index to find damage before a user does: every `store.scrub`, and for
 //! `hongyan verify`.
 //!
-//! Such a pass is a *scrub*. The store consists of *tables*, which are the finished files of the storage
-//! engine, and *journals* with the latest writes. The findings and the progress are kept in a [`Record`].
-//! A node with a database has no such files, so its scrub reads only the search index.
+//! The findings and the progress are kept in a [`Record`]. A node with a database has no files of the store,
+//! so its scrub reads only the search index.
 //!
-//! A *refill* replaces the store with a new one that gets the data of the peers. A `Pace` slows reading down
-//! with pauses, and counts the bytes. Dropping its guard (`_stop`) ends the blocking work that uses it.
+//! A `Pace` slows reading down with pauses, and counts the bytes. Dropping its guard (`_stop`) ends the
+//! blocking work that uses it.
 //!
 //! Invariant: a finding stays, also across restarts, until a later check of its file succeeds or the store no
 //! longer has that file.

@@ -1,10 +1,9 @@
-//! Records in the data directory how far a node has written to its database. The *record* is a file with a
-//! version vector of the node's own *items*, the elements of the replicated log. It is saved every second, so
-//! it can lag behind.
+//! Records in the data directory how far a node has written to its database. The record is a file with a
+//! version vector of the node's own items. It is saved every second, so it can lag behind.
 //!
 //! A database can return to an older state, through a restore or a failover. The record lets the node notice
-//! this at its next start, even if it cannot reach the regions that have the lost items. It then numbers its
-//! items anew, in a new *epoch*, so that they do not get the numbers of the lost ones.
+//! this at its next start, even if it cannot reach the regions that have the lost items. It then begins a new
+//! epoch, so that its items do not get the numbers of the lost ones.
 
 use hongyan_config::Config;
 use hongyan_core::log::Vector;

@@ -62,9 +62,6 @@ impl NodeCommand {
     }
 
     /// Starts the node.
-    ///
-    /// # Errors
-    /// If the process cannot be started.
     pub(super) fn start(&self) -> anyhow::Result<NodeProcess> {
         let log = OpenOptions::new().create(true).append(true).open(&self.log);
         let log = log.with_context(|| format!("cannot write {}", self.log.display()))?;
@@ -104,9 +101,6 @@ impl NodeProcess {
     }
 
     /// Waits until the process has ended. Cancel safe.
-    ///
-    /// # Errors
-    /// If the system does not provide its status.
     pub(super) async fn wait(&mut self) -> anyhow::Result<ExitStatus> {
         // Tokio's `wait` would close standard input, which ends the node.
         loop {

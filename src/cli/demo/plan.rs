@@ -116,9 +116,6 @@ impl<'a> Layout<'a> {
 
     /// Creates the certificates, apps and configurations. Other settings are copied from `base`. Returns the
     /// first app.
-    ///
-    /// # Errors
-    /// If a file cannot be written.
     pub(super) fn create_files(&self, nodes: &[Addresses], base: &Config) -> anyhow::Result<App> {
         if self.directory.to_str().is_none() {
             bail!("{} is not UTF-8. Set another directory with TMPDIR", self.directory.display());

@@ -1,10 +1,9 @@
 //! `hongyan node join`: redeems an invitation, and writes the files with which this node belongs to the
 //! cluster.
 //!
-//! An *invitation* is a text from `hongyan node invite`, which its issuer exchanges for a certificate.
-//! The *roster* is the list of the cluster's members. The issuer's answer, the *admission*, has the
-//! certificate, the roster and the shared settings. The node *stores* these settings in its data directory,
-//! apart from its configuration file.
+//! An *invitation* is a text from `hongyan node invite`, which its issuer exchanges for a certificate. The
+//! issuer's answer, the *admission*, has the certificate, the roster and the shared settings. The node
+//! *stores* these settings in its data directory, apart from its configuration file.
 //!
 //! Invariants: the key is on disk before the issuer sees it, so an interrupted join can be repeated. A
 //! directory with other data is not changed.

@@ -1,5 +1,4 @@
-//! What a node in local mode prints when it is ready. In *local mode*, there is neither a configuration file
-//! nor a configured app.
+//! What a node in local mode prints when it is ready.
 
 use crate::cli::{
     console,

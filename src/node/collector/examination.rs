@@ -54,8 +54,8 @@ impl Collector {
         problems
     }
 
-    /// The reason why this node is *suspended* (runs, but serves nobody), or else what is wrong with its
-    /// clock. The problems with the clocks of other nodes follow.
+    /// The reason why this node is suspended, or else what is wrong with its clock. The problems with the
+    /// clocks of other nodes follow.
     fn clock_and_suspension_problems(&self, seen: &Seen) -> Vec<Problem> {
         let own_clock = seen.hub.clock.problem(&self.node).map(|text| Problem::new(Kind::Clock, text));
         let mut problems = Vec::from_iter(self.suspension_problem().or(own_clock));
@@ -91,9 +91,8 @@ impl Collector {
         problems
     }
 
-    /// The apps whose policy or newer settings an older node does not obey. Each setting needs a
-    /// certain *feature level*, which rises when all nodes are upgraded. A configuration file can have the
-    /// setting before the cluster has reached that level.
+    /// The apps whose policy or newer settings an older node does not obey. Each setting needs a certain
+    /// feature level. A configuration file can have the setting before the cluster has reached that level.
     fn ignored_settings(&self, status: &Status) -> Vec<String> {
         if status.outdated.is_empty() {
             return Vec::new();

@@ -1,5 +1,5 @@
-//! Names of nodes. The log contains only their ids, so a name is known only if it is in the roster (the list
-//! of the nodes that have joined), or if its node has been a peer since this node started.
+//! Names of nodes. The log contains only their ids, so a name is known only if it is in the roster, or if its
+//! node has been a peer since this node started.
 
 use crate::node::status::{Backlog, Lag};
 use hongyan_core::model::{NodeId, Timestamp};

@@ -15,9 +15,8 @@ pub(super) const DAY_SECONDS: i64 = hongyan_core::time::DAY.as_secs().cast_signe
 pub(super) const CLOCK_ERROR_TIME: Duration = Duration::from_secs(600);
 /// A linked node that has lacked an item for this many seconds is a problem.
 const MAX_BACKLOG_SECONDS: f64 = 10.0;
-/// From this number of epochs on, the status has a problem. An *epoch* is a period in which a node numbers
-/// its items without a break, and a cluster can have only [`MAX_ENTRIES`] of them. An operator cannot lower
-/// the number, so this threshold is well above the first warning, `MANY_EPOCHS`.
+/// From this number of epochs on, the status has a problem. A cluster can have only [`MAX_ENTRIES`] epochs.
+/// An operator cannot lower the number, so this threshold is well above the first warning, `MANY_EPOCHS`.
 const TOO_MANY_EPOCHS: usize = 800;
 
 /// Warns of a certificate that expires within [`RENEWAL_SECONDS`]. Times are in seconds since 1970; `expires`

@@ -129,9 +129,6 @@ impl Ledger for Topics {
 ///
 /// * `members`: the size of a group, whose sender sends in bursts like Hongyan's. `None`: each sender has one
 ///   receiver.
-///
-/// # Errors
-/// If a session fails.
 pub(super) async fn open(
     broker: &Broker,
     load: &Load,

@@ -1,7 +1,7 @@
 /**
  * Merges the reports of the nodes into one list each of nodes, links and problems.
  *
- * A *link* is the connection of two nodes. A node's *backlog* is the items, such as messages, that a peer still lacks.
+ * A node's *backlog* is the items, such as messages, that a peer still lacks.
  */
 
 /** @typedef {import('../types.js').Overview} Overview */

@@ -1,8 +1,5 @@
 /**
  * One group: its subject, its members, their roles and mutes.
- *
- * A *subject* is what a group is about, such as an article. A *hosted* group is one that its members manage, with an
- * owner and managers (hosted.js).
  */
 
 import { t, term } from '../language.js';

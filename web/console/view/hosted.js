@@ -1,8 +1,7 @@
 /**
  * What the view of a group shows of its owner, managers, texts and permissions.
  *
- * Only a *hosted* group has these: one that its members manage, and not the back end. The buttons for a whole group are
- * also here, because one of them makes a group hosted.
+ * Only a hosted group has these. The buttons for a whole group are also here, because one of them makes a group hosted.
  */
 
 import { t, term } from '../language.js';

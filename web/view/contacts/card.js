@@ -1,8 +1,7 @@
 /**
  * The card of a user: names, profile, and what the reader can do with this user, also as a member of a hosted group.
  *
- * The *reader* is the signed-in user, and `user` is the one on the card. A hosted group is one that its members manage.
- * A *remark* is the reader's private name for the user, and a *nickname* is the user's name in one group.
+ * The *reader* is the signed-in user, and `user` is the one on the card. A *nickname* is the user's name in one group.
  */
 
 import { code } from '../../errors.js';

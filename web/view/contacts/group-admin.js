@@ -1,7 +1,7 @@
 /**
  * What only the owner of a hosted group does: permissions, managers, transfer and dismissal.
  *
- * A hosted group is one that its members manage. `hosted.after` waits for a change, and then loads the group again.
+ * `hosted.after` waits for a change, and then loads the group again.
  */
 
 import { keyOf, KIND } from '../../model/conversation.js';

@@ -1,7 +1,7 @@
 /**
  * The dialog with the members and the settings of a hosted group.
  *
- * A hosted group is one that its members manage. `hosted.after` waits for a change, and then loads the group again.
+ * `hosted.after` waits for a change, and then loads the group again.
  */
 
 import { keyOf, KIND } from '../../model/conversation.js';

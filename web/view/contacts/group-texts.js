@@ -1,7 +1,7 @@
 /**
  * The dialogs with the announcement and the pinned messages of a hosted group.
  *
- * A hosted group is one that its members manage. Its announcement is a text for all members.
+ * The announcement of a hosted group is a text for all members.
  */
 
 import { fullTime } from '../../format.js';

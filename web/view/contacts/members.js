@@ -1,7 +1,7 @@
 /**
  * The dialogs about the members of a hosted group: creating it, inviting people, and listing all.
  *
- * A hosted group is one that its members manage. `hosted.after` waits for a change, and then loads the group again.
+ * `hosted.after` waits for a change, and then loads the group again.
  */
 
 import { keyOf, KIND } from '../../model/conversation.js';

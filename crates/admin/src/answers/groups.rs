@@ -1,4 +1,4 @@
-//! Answers about groups and discussions. A discussion is a group that users have created for themselves.
+//! Answers about groups and discussions.
 
 use hongyan_core::contacts::groups::Permissions;
 use serde::{Deserialize, Serialize};
@@ -48,7 +48,7 @@ pub struct GroupDetails {
     pub next: Option<Arc<str>>,
 }
 
-/// The further details of a *hosted* group: one that has an owner.
+/// The further details of a hosted group.
 #[derive(Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Hosting {

@@ -73,8 +73,7 @@ async fn explain(
     Ok(Lines { lines: call.audit.record(&call.by.actor, action, work).await? })
 }
 
-/// The id of a message. For an imported message of any app, `text` can be its *old id*, the one that it had
-/// in the other service.
+/// The id of a message. For an imported message of any app, `text` can be its old id.
 async fn message_id(call: &Call, text: &str) -> Result<MessageId> {
     let parsed = text.parse::<MessageId>();
 

@@ -1,5 +1,4 @@
-//! Groups and discussions: lists, members and mutes. A discussion is a group that users have created for
-//! themselves.
+//! Groups and discussions: lists, members and mutes.
 
 use super::{
     Call, check_length, hosted, invalid_position,

@@ -1,4 +1,4 @@
-//! Friends, and *hosted* groups: those that have an owner. `hongyan_core::contacts` has the rules.
+//! Friends and hosted groups. `hongyan_core::contacts` has the rules.
 //!
 //! These operations also work while an app has turned friends and hosted groups off (`contacts.enabled`).
 

@@ -225,9 +225,6 @@ fn is_foreign_app(role: &Role, app: Option<&str>) -> bool {
 
 impl Console {
     /// Runs an operation for a command, which may do everything.
-    ///
-    /// # Errors
-    /// Why it has failed.
     pub fn command<'a>(
         self: &'a Arc<Self>,
         actor: Actor,

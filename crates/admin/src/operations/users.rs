@@ -144,8 +144,8 @@ enum State {
     Removed,
 }
 
-/// The store has one fact, a replicated setting, for each user who has or has had a state. The facts of one
-/// state and app are adjacent, in the order of the users' ids.
+/// The store has one fact for each user who has or has had a state. The facts of one state and app are
+/// adjacent, in the order of the users' ids.
 impl State {
     /// The key at which a read begins, so that it returns the facts of the users whose ids follow `after`.
     fn key_after(self, app: &str, after: &str) -> FactKey {

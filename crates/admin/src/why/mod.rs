@@ -294,9 +294,6 @@ impl Why {
     }
 
     /// The lines about a user.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub async fn user(&self, user: &UserKey) -> anyhow::Result<Vec<String>> {
         let answers = self.ask(&Question { user: Some(user.clone()), ..Question::default() }, TIMEOUT).await;
         let mut lines = self.describe_user(user, &answers, None).await?;

@@ -3,8 +3,6 @@
 //! Each receiver gets a message of its own, with a `cid`: the id that a sender chooses, and from which the
 //! node derives the message's id. A call with the parameter `msgRandom` can be repeated without sending its
 //! messages twice, see [`repeats`].
-//!
-//! A *status message*, such as a typing indicator, is not stored, and reaches only connected users.
 
 use super::{
     message_parameters::{Class, MessageContent, PushTitle, RepeatKey},

@@ -6,8 +6,8 @@
 //! * The history. The key determines the random part of the message's `cid`, the id that its sender chooses.
 //!   So the history shows on every node, and after a restart, whether the message exists.
 //! * [`Repeats`], the recent calls in the memory of this node. It covers what the history lacks: messages
-//!   that are still being written, and *status messages*, such as typing indicators, which are never stored.
-//!   A repeated status message is therefore recognised only by the node that got the first call.
+//!   that are still being written, and status messages, which are never stored. A repeated status message is
+//!   therefore recognised only by the node that got the first call.
 
 use super::batch::Batch;
 use crate::error::ApiError;

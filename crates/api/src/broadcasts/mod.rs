@@ -125,9 +125,6 @@ impl Broadcasts {
     }
 
     /// The broadcast of the last minute whose id differs from `id` only in its time.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub async fn repeated(&self, app: &str, id: MessageId) -> Result<Option<MessageId>, StoreError> {
         let is_same = |other: &MessageId| {
             other.with_time(id.time()) == id && id.time().since(other.time()) <= REPEAT_WINDOW
@@ -137,9 +134,6 @@ impl Broadcasts {
 
     /// Recalls a broadcast of `from`, and stops it if it is still being sent. `id` is its id, or that of any
     /// of its messages. Returns whether there is such a broadcast.
-    ///
-    /// # Errors
-    /// If the store fails.
     pub async fn recall(
         &self,
         from: &UserKey,

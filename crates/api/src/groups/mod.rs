@@ -1,8 +1,7 @@
 //! Groups: members and names.
 //!
-//! Calls for unknown groups and users succeed, because existing back ends expect that. A *discussion* is like
-//! a group, but its members manage it themselves. Given the id of a discussion, a call either acts on the
-//! discussion or fails.
+//! Calls for unknown groups and users succeed, because existing back ends expect that. Given the id of a
+//! discussion, a call either acts on the discussion or fails.
 
 pub(crate) mod mutes;
 pub(crate) mod subjects;

@@ -1,4 +1,4 @@
-//! `entrust/group/*`: creating, changing and listing [hosted groups](super), which have an owner.
+//! `entrust/group/*`: creating, changing and listing [hosted groups](super).
 
 use super::{Clearable, Ids, Json, Paging, counted_page, fields, text};
 use crate::{

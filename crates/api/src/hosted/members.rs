@@ -1,4 +1,4 @@
-//! `entrust/group/*`: the members of [hosted groups](super), which have an owner.
+//! `entrust/group/*`: the members of [hosted groups](super).
 
 use super::{Clearable, Ids, Paging, counted_page};
 use crate::{

@@ -1,7 +1,6 @@
 //! Server API endpoints for profiles, friends and hosted groups. The rules are in [`hongyan_core::contacts`].
 //!
-//! A *hosted* group has an owner, managers and permissions, so that its members can manage it too. *Contacts*
-//! is the common name of these three functions, which each app can turn on or off.
+//! *Contacts* is the common name of these three functions, which each app can turn on or off.
 
 pub(crate) mod friends;
 pub(crate) mod groups;

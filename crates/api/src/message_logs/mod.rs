@@ -69,9 +69,6 @@ impl MessageLogs {
     /// The path at which the log of the hour from `start` can be downloaded. `None` if it has no messages.
     ///
     /// * `hub`: the caller's hub, so that the reads count towards the caller's quota.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub async fn link(&self, hub: &Hub, app: &App, start: Timestamp) -> Result<Option<String>, StoreError> {
         let mut scan = self.scan(&app.key, start).await?;
 
@@ -95,9 +92,6 @@ impl MessageLogs {
 
     /// Removes the messages until now from the log of the hour from `start`. They stay in their
     /// conversations.
-    ///
-    /// # Errors
-    /// If this cannot be stored.
     pub async fn delete(&self, app: &str, start: Timestamp) -> Result<(), Refused> {
         self.hub
             .set_record(

@@ -1,12 +1,10 @@
 //! Finds the messages of an app that were accepted in a period.
 //!
 //! The node's log has all items in the order in which they were stored. That is not the order of time,
-//! because a node that was cut off delivers its items late. But each item belongs to a *series*, a numbered
-//! sequence of items that one node has accepted, and each series is in the order of time.
+//! because a node that was cut off delivers its items late. But each series is in the order of time.
 //!
-//! The scan therefore follows each series until it passes the period. Until then, the series is *open*. To
-//! skip the parts of the log without items of open series, the scan uses *checkpoints*: each says how far
-//! every series had come at some position of the log.
+//! The scan therefore follows each series until it passes the period. Until then, the series is *open*. The
+//! scan uses checkpoints to skip the parts of the log without items of open series.
 
 use hongyan_core::{
     log::{Item, Series},
@@ -72,9 +70,6 @@ impl Scan {
     }
 
     /// The messages of the next page of the log. There may be none. `None` at the end.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub fn next(&mut self, view: View<'_>) -> Result<Option<Vec<Arc<Item>>>> {
         let after = match self.position {
             Some(position) => position,
@@ -130,7 +125,7 @@ impl Scan {
     }
 
     /// Opens each series that has items after the last checkpoint before the period, and returns the position
-    /// of that checkpoint. Series of facts (settings) are left out, because they have no messages.
+    /// of that checkpoint. Series of facts are left out, because they have no messages.
     fn begin(&mut self, view: View<'_>) -> Result<Seq> {
         let before = view.last_checkpoint(|checkpoint| checkpoint.at < self.period.start)?;
         for last in view.end.vector.items().filter(|last| !last.series.facts) {

@@ -1,7 +1,6 @@
 //! Edits and expansions of messages, and clearing a user's history.
 //!
-//! An expansion is a set of keys and values that is attached to a message. Each of these changes is stored as
-//! an amendment: an item of its own that refers to the message.
+//! Each of these changes is stored as an amendment.
 
 use crate::{context::Context, shapes::messages::ExpansionValue, times::check_milliseconds};
 use hongyan_api_framework::{

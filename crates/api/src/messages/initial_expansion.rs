@@ -1,8 +1,7 @@
 //! `extraContent`: the expansion with which a back end sends a message.
 //!
-//! An expansion is a set of keys and values that is attached to a message. It is not part of the message: the
-//! call sends the message first, and then stores the keys as an *amendment*, a change that refers to the
-//! message.
+//! The expansion is not part of the message: the call sends the message first, and then stores the keys as an
+//! amendment.
 
 use super::amendments::ExpansionKeys;
 use crate::context::Context;

@@ -1,5 +1,4 @@
-//! Recalls of messages. A message that was imported from another service can also be named by its *old id*,
-//! the one that it had there.
+//! Recalls of messages. An imported message can also be named by its old id.
 
 use crate::context::Context;
 use hongyan_api_framework::{

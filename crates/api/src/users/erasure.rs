@@ -3,8 +3,7 @@
 //!
 //! An erasure has three steps:
 //!
-//! 1. It is stored as a *fact*, a setting that all nodes know. That hides the user's items, such as messages,
-//!    at once.
+//! 1. It is stored as a fact. That hides the user's items, such as messages, at once.
 //! 2. What the fact does not hide is removed: friendships, memberships, the profile, settings and files.
 //! 3. Later, a *sweep* reads the lists of the user's items, and deletes the hidden ones. The next purge sweeps
 //!    the whole log, so that its report does not depend on these lists.
@@ -180,8 +179,8 @@ impl Erasure {
             requests.push(Request::Read { conversation, upto: upto.clone(), newest: None, removed: true });
         }
 
-        // The members of hosted groups (those with an owner) are told to read them again. These groups are
-        // looked up while the user is still a member.
+        // The members of hosted groups are told to read them again. These groups are looked up while the user
+        // is still a member.
         let key = user.clone();
         let hosted = self.hub.read(move |view| hosted::of_user(view, &key)).await?;
         self.call_all(user, &requests).await?;
@@ -251,9 +250,6 @@ impl Erasure {
 
     /// Removes the items of erased users from the store, for a purge. Reads the whole log, unless that was
     /// done after the last erasure.
-    ///
-    /// # Errors
-    /// If the store fails.
     pub async fn sweep(&self) -> Result<(), ActionError> {
         self.sweep_by(Scan::Log).await
     }

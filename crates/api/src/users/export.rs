@@ -1,8 +1,8 @@
 //! Exports the data of a user, page by page: the account, the uploaded files, then all that the user has
 //! written or received in private.
 //!
-//! The last part is in the order of the node's *log*, which has all stored items, such as messages, recalls
-//! and edits. Positions in the log differ between nodes, so one node has to serve all pages.
+//! The last part is in the order of the node's log. Positions in the log differ between nodes, so one node
+//! has to serve all pages.
 
 use hongyan_core::{
     access::Reader,

@@ -116,9 +116,6 @@ impl Direction {
     /// A direction whose datagrams leave `socket` for the address `to`.
     ///
     /// * `seed`: determines which datagrams are lost, and their jitter.
-    ///
-    /// # Errors
-    /// If the thread cannot be created.
     pub fn start(
         socket: Arc<UdpSocket>,
         to: SocketAddr,

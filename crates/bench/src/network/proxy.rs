@@ -74,9 +74,6 @@ struct Route {
 impl Proxy {
     /// Starts a proxy with this delay per direction on a free port. It drops all datagrams until it has a
     /// target.
-    ///
-    /// # Errors
-    /// If a socket or a thread cannot be created.
     pub fn start(delay: Duration, cut_off: CutOff) -> io::Result<Self> {
         let front = bind(ANY_PORT)?;
         let address = front.local_addr()?;

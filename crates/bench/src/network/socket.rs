@@ -39,9 +39,6 @@ pub struct Reader {
 
 impl Reader {
     /// Calls `handle` with each datagram and the address of its sender.
-    ///
-    /// # Errors
-    /// If the thread cannot be created.
     pub fn start(
         socket: Arc<UdpSocket>,
         mut handle: impl FnMut(SocketAddr, &[u8]) + Send + 'static,

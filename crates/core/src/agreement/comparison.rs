@@ -1,9 +1,9 @@
 //! Decides which range of the log is compared next with a peer, and when a difference is *lasting*:
 //! replication will not remove it.
 //!
-//! Each node looks only for what it lacks itself: an item, or the effect of one, such as a recall. A version
-//! vector *covers* the items up to its numbers. In one *step*, the nodes compare a range of items that the
-//! vectors of both cover, so replication will not send any of these again.
+//! Each node looks only for what it lacks itself: an item, or the effect of one, such as a recall. In one
+//! *step*, the nodes compare a range of items that the vectors of both cover, so replication will not send
+//! any of these again.
 //!
 //! Two *cursors* take turns. Each is a version vector that covers the items which it has compared. One cursor
 //! follows the new items. The other, the *pass*, goes over the whole log again and again.
@@ -16,9 +16,8 @@
 //!    waits until both nodes have stored all items that any node has at this point.
 //! 3. If the difference is still there, it is lasting.
 //!
-//! The cursors and a missing item survive a restart as *notes*: numbers that a node keeps in its store. A
-//! cursor is saved as the position of a *checkpoint*, at which the store knows the log's vector. Checkpoints
-//! are sparse, so some items are compared again after a restart.
+//! The cursors and a missing item survive a restart as notes. A cursor is saved as the position of a
+//! checkpoint. Checkpoints are sparse, so some items are compared again after a restart.
 
 use super::{Answer, Asked, Difference, Lack, Range};
 use crate::{
@@ -126,9 +125,6 @@ pub struct Comparison {
 }
 
 /// For each peer, the item that this node has recorded as missing, and when it was accepted.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn recorded(view: View<'_>) -> Result<BTreeMap<NodeId, (ItemId, Timestamp)>> {
     /// There is one note per peer, and no cluster has this many nodes.
     const LIMIT: usize = 10_000;
@@ -140,9 +136,6 @@ pub fn recorded(view: View<'_>) -> Result<BTreeMap<NodeId, (ItemId, Timestamp)>>
 
 impl Comparison {
     /// Continues where [`Self::save`] has left off.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub fn load(view: View<'_>, peer: NodeId) -> Result<Self> {
         // The two notes hold the log positions of the two cursors. Without notes, the new items begin at the
         // end of the log, and the pass at its start.
@@ -161,9 +154,6 @@ impl Comparison {
     }
 
     /// Stores the checkpoints that the cursors have passed and what this node lacks, if they have changed.
-    ///
-    /// # Errors
-    /// If the store fails.
     pub fn save(&self, view: View<'_>) -> Result<()> {
         let notes = Note::compared(self.peer);
         let saved = view.store.notes_of(&notes)?;

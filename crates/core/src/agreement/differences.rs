@@ -3,10 +3,7 @@
 //! A node sends a [`Question`] with the digest of its items in the range. If the peer's digest differs, its
 //! [`Answer`] lists its items, and the node looks for those that it lacks.
 //!
-//! An *item* is one element of the log. Its id is a number in a *series*, a sequence that one node writes.
-//! Nodes store items in different orders, so a range lies between two version vectors. A *fact* is an item
-//! with a key, of which only the latest counts. A *checkpoint* has the version vector and the time at a
-//! position of the log. Only some positions have one.
+//! Nodes store items in different orders, so a range lies between two version vectors.
 //!
 //! Retention deletes old messages on each node at its own time. The [`Horizon`] describes those messages, so
 //! that they do not count as differences.
@@ -131,7 +128,7 @@ impl Asked {
     pub fn extend_horizon(&self, answer: &Answer, known: &mut Horizon) {
         known.merge(&self.horizon);
         known.merge(&answer.horizon);
-        // Keep only the epochs (pairs of series) of which this node has stored items.
+        // Keep only the epochs of which this node has stored items.
         known.deleted.retain_known(&self.stored);
     }
 }
@@ -174,9 +171,6 @@ impl Difference {
 
 /// Prepares the question for the beginning of a range. By the node's settings, messages before `expired` have
 /// expired.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn ask(view: View<'_>, range: &Range, expired: Timestamp) -> Result<Asked> {
     let listing = Listing::read(view, range, ASKED_ITEMS)?;
     let range = Range { after: range.after.clone(), upto: listing.upto.clone() };
@@ -190,9 +184,6 @@ pub fn ask(view: View<'_>, range: &Range, expired: Timestamp) -> Result<Asked> {
 }
 
 /// Answers the question of a peer.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn answer(view: View<'_>, question: &Question, expired: Timestamp) -> Result<Answer> {
     let mut listing = Listing::read(view, &question.range, ANSWERED_ITEMS)?;
     if listing.digest() == question.digest {
@@ -207,9 +198,6 @@ pub fn answer(view: View<'_>, question: &Question, expired: Timestamp) -> Result
 }
 
 /// What this node lacks of the items in an answer.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn differences(
     view: View<'_>,
     asked: &Asked,

@@ -1,11 +1,7 @@
 //! Lists the items of a range in a form that is the same on all nodes, so that two nodes can compare them.
 //!
-//! Positions in the log differ between nodes, so a range lies between two *version vectors*. Such a vector
-//! has the highest number of each series of items, and *covers* all items up to these. `a.common(b)` covers
-//! what both cover, and `a.includes(b)` says that `a` covers all that `b` does.
-//!
-//! A *checkpoint* is the version vector at some position of this node's log. Only a few positions have one.
-//! A *fact* is an item with a key, of which only the latest counts.
+//! Positions in the log differ between nodes, so a range lies between two version vectors. `a.common(b)`
+//! covers what both cover, and `a.includes(b)` says that `a` covers all that `b` does.
 
 use crate::{
     encoding::with_prefix,

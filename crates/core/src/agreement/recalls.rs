@@ -1,14 +1,13 @@
 //! Repeats recalls that were lost.
 //!
-//! A recall *blanks* its message in the log: it removes the content. The blank copy can reach a node before
-//! the recall does. If the recall is then lost with a disk, other nodes and devices would keep the text.
+//! A recall blanks its message in the log. The blank copy can reach a node before the recall does. If the
+//! recall is then lost with a disk, other nodes and devices would keep the text.
 //!
 //! A node notices this in two ways: its store notes each blank item that has arrived without a recall
 //! ([`lost_recalls`]), or the comparison with a peer shows that the peer has blanked a message
 //! ([`repeated_recalls`]). In both cases, it writes a new recall in the name of the message's sender.
 //!
-//! An *item* is an entry of the log. An *amendment* is an item that changes a message, such as an edit.
-//! A *note* is local bookkeeping of the store, here with the position of a blank item as its value.
+//! The value of a note is here the position of a blank item.
 
 use super::{Difference, Lack};
 use crate::{
@@ -26,9 +25,6 @@ const PAGE: usize = crate::small_in_tests(1_000, 8);
 /// The requests that repeat the recalls of the blank items, up to the position `upto`, that have arrived
 /// without their recall. Call it after catching up with the peers, which may still have the recall. It
 /// deletes the notes that need no recall.
-///
-/// # Errors
-/// If the store fails.
 pub fn lost_recalls(view: View<'_>, upto: Seq) -> Result<Requests> {
     let mut requests = Vec::new();
     let mut obsolete = Vec::new();
@@ -49,9 +45,6 @@ pub fn lost_recalls(view: View<'_>, upto: Seq) -> Result<Requests> {
 
 /// The requests that repeat the recalls which this node lacks, according to differences from a peer that have
 /// remained after both nodes received everything that could explain them.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn repeated_recalls(view: View<'_>, differences: &[Difference]) -> Result<Requests> {
     let position =
         |difference: &Difference| if let Lack::Recall(seq) = difference.lack { Some(seq) } else { None };

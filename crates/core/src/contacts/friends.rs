@@ -1,9 +1,8 @@
 //! Begins and ends friendships. [`read::friends`](crate::read::friends) reads them.
 //!
-//! Two users are friends if each has a record of the other. A *remark* is a user's private name for a friend.
+//! Two users are friends if each has a record of the other.
 //!
-//! A record is a *fact*: a replicated value with a key, of which the one with the latest time wins. A `Plan`
-//! collects the writes of one change, and its reads do not see them.
+//! A `Plan` collects the writes of one change, and its reads do not see them.
 //!
 //! An *import* copies friendships from another service. Its facts have times up to `Fact::IMPORTED_UNTIL`, so
 //! every ordinary write wins against them. An import can also *withdraw* a friendship that it has brought,

@@ -1,9 +1,8 @@
-//! Profiles, friends, and hosted groups: groups that have an owner.
+//! Profiles, friends, and hosted groups.
 //!
-//! All state is in *facts*: replicated values, of which the one with the latest timestamp wins for each key.
-//! The facts here are memberships and *records*, whose key is a table, an owner and a name. A change is a
-//! method of [`Plan`], which reads the state of one node, checks the rules, and collects requests for the
-//! state machine. Clients, the server API, the console and the simulator use the same methods.
+//! All state is in facts: memberships and records. A change is a method of [`Plan`], which reads the state of
+//! one node, checks the rules, and collects requests for the state machine. Clients, the server API, the
+//! console and the simulator use the same methods.
 //!
 //! Nodes need no leader, because readers derive the state from whatever facts they have:
 //!

@@ -59,9 +59,6 @@ pub fn newest_first(time: Timestamp, id: &str) -> String {
 
 impl Wanted {
     /// The page after a token, or the first one if the token is empty.
-    ///
-    /// # Errors
-    /// If the token is invalid.
     pub fn new(token: &str, limit: usize, order: ScanOrder) -> Result<Self, Refused> {
         if token.is_empty() {
             return Ok(Self { after: None, limit, order });

@@ -3,13 +3,10 @@
 //!
 //! A node can stop after any write, so each change orders them such that every prefix is a valid state.
 //!
-//! Besides its writes, a change can have *notices*, which are messages to a group, *hints*, which make
-//! devices read something again, and *events* for the back end.
+//! Besides its writes, a change can have notices, hints, and events for the back end.
 //!
-//! A *fact* is a replicated setting. Of two facts with one key, the later one wins, and a removal is a fact
-//! without a value. A *record* is a fact whose key is a table, an owner and a name. An import from another
-//! service dates its facts before all others. It can *withdraw* them again: it removes them with an equally
-//! early time.
+//! A removal is a fact without a value. An import from another service dates its facts before all others. It
+//! can *withdraw* them again: it removes them with an equally early time.
 
 use super::{LEVEL, Rules, Why};
 use crate::{

@@ -1,7 +1,6 @@
 //! What users say about themselves besides name and picture, and who sees it.
 //!
-//! A profile is stored as one *record*, a kind of *fact*: a replicated setting with a key, a value and a
-//! time. Of two facts with one key, the later wins.
+//! A profile is stored as one record.
 //!
 //! A *handle* is a unique name by which others find a user. A separate record, the *claim*, names the user
 //! who has taken the handle last. A user has a handle only while both the profile and the claim say so.
@@ -138,9 +137,6 @@ pub struct Details {
 
 impl Details {
     /// The profile of a user, whoever reads it.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub fn read(view: View<'_>, user: &UserKey) -> StoreResult<Self> {
         let mut details: Self = records::get(view, Table::PROFILES, user, DETAILS)?.unwrap_or_default();
         // Both sides of a partition can have given one handle to different users. Only the later claim holds.
@@ -153,9 +149,6 @@ impl Details {
     }
 
     /// The profile of `user`, if `reader` may see it.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub fn visible(
         view: View<'_>,
         rules: &Rules,
@@ -283,9 +276,6 @@ pub struct Choices {
 
 impl Choices {
     /// The choices of a user.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub fn read(view: View<'_>, user: &UserKey) -> StoreResult<Self> {
         Ok(Self {
             visibility: records::get(view, Table::PROFILES, user, VISIBILITY)?,
@@ -296,9 +286,6 @@ impl Choices {
 
 /// When a user's name, picture or profile has last changed. `None` if the user has none of them, and is not
 /// registered.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn changed(view: View<'_>, user: &UserKey) -> StoreResult<Option<Timestamp>> {
     let mut keys =
         [FactKey::Name, FactKey::Portrait, FactKey::Registered].map(|key| key(user.clone())).to_vec();
@@ -327,9 +314,6 @@ fn claimant(view: View<'_>, app: &str, handle: &str) -> StoreResult<Option<UserK
 }
 
 /// The user with this handle, ignoring case.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn by_handle(view: View<'_>, app: &str, handle: &str) -> StoreResult<Option<UserKey>> {
     let Some(user) = claimant(view, app, handle)? else { return Ok(None) };
     let details = Details::read(view, &user)?;

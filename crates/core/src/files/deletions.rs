@@ -33,9 +33,6 @@ pub fn record(sender: &UserKey, group: ConversationId, message: Option<MessageId
 }
 
 /// Whether the site has deleted the message in this item.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn is_deleted_by_site(view: View<'_>, item: &Item) -> Result<bool> {
     let Some(message) = item.message() else { return Ok(false) };
     if !item.recalled_as().has(RecalledAs::ADMIN) {

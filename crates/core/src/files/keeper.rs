@@ -2,10 +2,9 @@
 //!
 //! For a *review*, this node sends a *question* about a batch of files to all linked nodes, which answer with
 //! the states of their copies. A review can lead to a *job*, such as sending a copy. A file with two good
-//! copies is *safe*. The *records* of a file are what the store knows of it: its size and its checksum,
-//! together one `Record`. A job is a list of *tasks*, and waits in a *lane*: `Upload` for the second copy of
-//! a new file, `Repair` for a lost or damaged copy, `Upkeep` for reading and deleting copies. The first two
-//! are *transfers*.
+//! copies is *safe*. A job is a list of *tasks*, and waits in a *lane*: `Upload` for the second copy of a new
+//! file, `Repair` for a lost or damaged copy, `Upkeep` for reading and deleting copies. The first two are
+//! *transfers*.
 //!
 //! Invariants: a file is either in `due` or in the open question. Answers count only if no link has changed
 //! since their question, and for a file only if nothing has happened to it since.

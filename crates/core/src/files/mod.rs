@@ -1,10 +1,9 @@
 //! Decides where the copies of uploaded files go, and when they are read, repaired and deleted.
 //!
-//! Each file has a *record* (its size and other metadata) that all nodes know, but only some nodes have
-//! a *copy* of its bytes. Nobody records where the copies are. Each node *reviews* every file from time to
-//! time, and at once when a *link*, its connection to another node, changes: it asks all nodes what their
-//! disks have, and decides what its own part is. [`Keeper`] is that state machine. It takes an [`Input`] and
-//! returns each [`Effect`].
+//! All nodes know the record of each file, with its size and other metadata, but only some nodes have a
+//! *copy* of its bytes. Nobody records where the copies are. Each node *reviews* every file from time to
+//! time, and at once when a node link changes: it asks all nodes what their disks have, and decides what its
+//! own part is. [`Keeper`] is that state machine. It takes an [`Input`] and returns each [`Effect`].
 //!
 //! | module | content |
 //! | --- | --- |
@@ -137,7 +136,7 @@ pub enum Input {
     Leave,
 }
 
-/// What the *driver* has to do: the code that runs the state machine and does its I/O.
+/// What the driver has to do.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Effect {
     /// Ask nodes what they have, and answer with [`Input::Reports`].

@@ -148,9 +148,6 @@ fn system_receiver(item: &Item, message: &Message) -> Option<UserId> {
 }
 
 /// The links in a message, an edit or a subject.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn links(view: View<'_>, item: &Item) -> Result<Vec<Link>> {
     let Some(by) = sender(item) else { return Ok(Vec::new()) };
     let place = place(item);
@@ -194,9 +191,6 @@ impl Link {
     ///
     /// * `uploader`: `None` if this node does not know the file yet.
     /// * `with_copies`: whether the message of another user than the uploader can keep the file.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub fn revisions(
         &self,
         view: View<'_>,
@@ -266,9 +260,6 @@ impl UseKey {
 
     /// The keys of its records that exist, for their removal when the file is gone. The one that a scan of the
     /// uses finds comes last, so that an interrupted removal is repeated.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub fn records(&self, view: View<'_>) -> Result<Vec<FactKey>> {
         let keys = [self.key_by_message(), copiers::key(self.file, &self.owner), self.key_by_file()];
         let facts = view.store.facts_of(&keys)?;
@@ -283,9 +274,6 @@ impl UseKey {
 
     /// Compares the record with its message. Returns the use as it is now, and the revision if the record is
     /// outdated. `None` if the use has no record.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub fn check(&self, view: View<'_>) -> Result<Option<(Use, Option<Revision>)>> {
         let Some((known, at)) = self.read(view)? else { return Ok(None) };
         let seen = self.observe(view, known)?;
@@ -303,9 +291,6 @@ impl UseKey {
     }
 
     /// The revision for a recall that comes after the expiry of its message, which [`Self::check`] cannot see.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub fn recall_expired(&self, view: View<'_>) -> Result<Option<Revision>> {
         let expired = self.read(view)?.filter(|(known, _)| known.has_expired);
         Ok(expired
@@ -353,17 +338,11 @@ impl UseKey {
 }
 
 /// The time up to which retention has deleted messages at this node.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn expired_until(view: View<'_>) -> Result<Timestamp> {
     Ok(read::expired_until(view)?.max(store::expired_before(view.store)?))
 }
 
 /// The uses in the message that an item is, edits or recalls.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn of_message(view: View<'_>, item: &Item) -> Result<Vec<UseKey>> {
     let (Some(owner), place @ Place::Message(..)) = (sender(item), place(item)) else {
         return Ok(Vec::new());
@@ -372,9 +351,6 @@ pub fn of_message(view: View<'_>, item: &Item) -> Result<Vec<UseKey>> {
 }
 
 /// The uses that a change of the record with this owner and name concerns.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn of_record(view: View<'_>, owner: &UserKey, name: &str) -> Result<Vec<UseKey>> {
     match name.strip_prefix(deletions::PREFIX) {
         Some(places) => at_places(view, owner, places),
@@ -398,9 +374,6 @@ fn of_user(view: View<'_>, owner: &UserKey, file: Id) -> Result<Vec<Record<Use>>
 }
 
 /// All recorded uses of a file: those of its uploader, and the copies of other users.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn of_file(view: View<'_>, uploader: &UserKey, file: Id) -> Result<Vec<UseKey>> {
     let mut uses = Vec::new();
     for owner in copiers::of(view, uploader, file)?.iter().chain([uploader]) {
@@ -412,9 +385,6 @@ pub fn of_file(view: View<'_>, uploader: &UserKey, file: Id) -> Result<Vec<UseKe
 
 /// The [`fate()`] of a file by its recorded uses. Any number of users can have copies, so these are read only
 /// if they can keep the file, and only until one does.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn fate_of(view: View<'_>, standing: Standing, uploader: &UserKey, file: Id) -> Result<Option<Cause>> {
     let uses_of = |user: &UserKey| -> Result<Vec<Use>> {
         Ok(of_user(view, user, file)?.into_iter().map(|record| record.value).collect())

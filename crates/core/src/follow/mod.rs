@@ -1,9 +1,5 @@
 //! Durable readers of the log, for webhooks and push notifications.
 //!
-//! An *item* is an entry of the log, such as a message, and a *fact* is an item that holds a replicated
-//! setting. The *author* of an item is the node that accepted it. It numbers its items in *series*, and facts
-//! have series of their own. A version vector holds the highest number of each series.
-//!
 //! Each node reads the items that it has authored, and hands them in batches to a *consumer*, such as the
 //! sender of webhook events. The reader's *position* is a version vector that covers the handled items.
 //! Positions are replicated as facts, so they survive the loss of a disk. If an author is gone for 30 s,
@@ -68,9 +64,6 @@ pub struct Begin {
 impl Begin {
     /// Finds the position of a reader on `node` that was enabled at the time `since`. Returns `None` if the
     /// search would have to read too many items of other nodes.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub fn at(view: View<'_>, node: NodeId, since: Timestamp) -> Result<Option<Self>> {
         // A checkpoint is the version vector and the time at some place in the log. Read on from the last one
         // before `since`, up to the node's first item that is not older.

@@ -1,20 +1,16 @@
 //! The stored positions of the durable readers of the log, and which items these readers still need.
 //!
-//! A *reader* is a background task that handles each *item* (element of the log), such as the sender of
-//! webhook events. Its *position* is a version vector that covers the handled items: it has the highest
-//! number of each *series*, a sequence in which one node numbers its items. A `Seq`, in contrast, is a place
-//! in this node's log. Only some places have a *checkpoint*, with the version vector and the time there. A
-//! position is stored in a *record*, which is a *fact*: a replicated value with a key, of which the latest
-//! wins.
+//! The position of a reader of the log is a version vector that covers the handled items. A `Seq`, in
+//! contrast, is a place in this node's log. A position is stored in a record.
 //!
 //! Each node writes a record of its own for each reader, so no write replaces that of another node. An item
 //! is handled if the position of any node covers it. A node without a record does not run the reader: nobody
 //! waits for its items or takes them over.
 //!
 //! Replication omits facts that a later one has replaced. A node that catches up can therefore get the items
-//! of an *author*, the node that accepted them, before any position of that author. So each node also stores
-//! its *first* position under a separate key, which progress does not replace. It arrives before the items,
-//! and counts until a later position does.
+//! of an author before any position of that author. So each node also stores its *first* position under a
+//! separate key, which progress does not replace. It arrives before the items, and counts until a later
+//! position does.
 
 use super::scan;
 use crate::{
@@ -75,9 +71,6 @@ pub struct Positions {
 
 impl Positions {
     /// Reads the positions of the reader `name`.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub fn read(view: View<'_>, name: &str) -> Result<Self> {
         let nodes: BTreeSet<_> = view.end.vector.nodes().collect();
         let facts = |table| {
@@ -137,9 +130,6 @@ pub enum Progress {
 }
 
 /// What the reader `name` has done with an item.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn progress(view: View<'_>, name: &str, item: ItemId) -> Result<Progress> {
     let positions = Positions::read(view, name)?;
     let author = item.series.node;
@@ -163,9 +153,6 @@ pub struct Waiting {
 }
 
 /// The readers of all nodes for which the log has unhandled items.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn waiting(view: View<'_>) -> Result<Vec<Waiting>> {
     // A shared store can have items that this node has not read yet. They count as unhandled for every
     // reader.

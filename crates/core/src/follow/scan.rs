@@ -1,12 +1,9 @@
 //! Reads the next items of a [`Follower`](super::Follower), a durable reader of the log.
 //!
-//! A node reads the items that it has authored, except facts (replicated settings), and those that it
-//! has *adopted* from authors that are gone. These are the *wanted* items. A wanted item is *due* once it is
-//! as old as the delay of the reader. A scan stops at the first one that is not due. Items are *handed out*
-//! when they go to the reader's consumer.
-//!
-//! A `Vector` holds the highest number of each series of items, and *covers* all items up to it. A `Seq` is a
-//! position in this node's log. A *checkpoint* is the vector of the log at some position.
+//! A node reads the items that it has authored, except facts, and those that it has *adopted* from authors
+//! that are gone. These are the *wanted* items. A wanted item is *due* once it is as old as the delay of the
+//! reader. A scan stops at the first one that is not due. Items are *handed out* when they go to the reader's
+//! consumer.
 
 use super::is_for_reader_on;
 use crate::{
@@ -83,9 +80,6 @@ impl Scan {
     }
 
     /// Reads the next items.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub fn run(&self, view: View<'_>) -> Result<Page> {
         if let Some(page) = self.skip(view.end.seq, &view.end.vector) {
             return Ok(page);

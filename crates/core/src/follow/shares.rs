@@ -1,5 +1,4 @@
-//! Counts what each payer occupies in a [`Schedule`](super::Schedule). A *payer* is the user who has caused
-//! an event. A *lane* is a sequence of events that are sent in order, such as those of a conversation.
+//! Counts what each payer occupies in a [`Schedule`](super::Schedule).
 //!
 //! A full queue delays the events of everybody. One payer may therefore use only half of it. When a payer has
 //! reached that share, the node refuses the messages of that user's clients.

@@ -1,15 +1,10 @@
 //! Decides which node handles the items of an author that is gone.
 //!
-//! A *reader of the log* is a background task, such as the sender of webhook events, that handles each *item*
-//! (entry) of the replicated log. Normally each node's reader handles that node's own items. A `Vector` is a
-//! version vector: it *covers* the items up to a number in each *series*, a sequence in which one node
-//! numbers its items. A reader's *position* covers what it has handled. Series of *facts* (settings) are not
-//! taken over.
+//! Normally each node's reader handles that node's own items. Series of facts are not taken over.
 //!
-//! The *author* of an item is the node that accepted it. An author is *absent* if it has no link to this
-//! node, or cannot work because it is starting or refuses messages. It is *gone* once it has been absent for
-//! 30 s in which none of its items has arrived. One node, its *successor*, then *adopts* the items that the
-//! author's reader of the log has not handled.
+//! An author is *absent* if it has no link to this node, or cannot work because it is starting or refuses
+//! messages. It is *gone* once it has been absent for 30 s in which none of its items has arrived. One node,
+//! its *successor*, then *adopts* the items that the author's reader of the log has not handled.
 //!
 //! An author that is gone may still run behind a partition. Its last items are then handled twice. A node
 //! that cannot work takes over nothing.

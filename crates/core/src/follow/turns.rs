@@ -1,6 +1,5 @@
-//! A queue in which payers take turns (start-time fair queueing). A *payer* is the user who has caused an
-//! entry. Payers and entries are opaque ids. The caller's entries are lanes of events that are ready to be
-//! sent.
+//! A queue in which payers take turns (start-time fair queueing). Payers and entries are opaque ids. The
+//! caller's entries are lanes of events that are ready to be sent.
 //!
 //! Entries leave in the order of their *rounds*. A new entry gets the round after that of its payer's
 //! previous entry, but at least the round after the current one. A payer with many entries therefore delays

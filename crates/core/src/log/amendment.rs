@@ -1,10 +1,9 @@
 //! Amendments: edits, reactions, expansions, and messages that a user has deleted for themselves.
 //!
 //! Apart from a deletion for one user, each changes one *slot* of a message: its content, one user's reaction
-//! with one emoji, or one key of its *expansion*, the keys and values that an application attaches to it. The
-//! latest amendment of a slot applies, regardless of the order of arrival. A recall overrides all amendments.
-//! The back end can *lock* a message against the changes of clients, and a locking edit overrides all edits
-//! that do not lock.
+//! with one emoji, or one key of its expansion. The latest amendment of a slot applies, regardless of the
+//! order of arrival. A recall overrides all amendments. The back end can *lock* a message against the changes
+//! of clients, and a locking edit overrides all edits that do not lock.
 //!
 //! An amendment is an item of its own in the log. Reads combine the amendments of a message in an `Amended`.
 

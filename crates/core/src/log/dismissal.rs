@@ -1,10 +1,6 @@
-//! A *dismissal* ends a group. A new group can then have its id. A *final* dismissal also counts as a leave
-//! of everybody who was a member at its time. So it ends even the memberships that its *author*, the node
-//! that accepted it, had not heard of. Final dismissals need feature level 4. Those of all groups are then
-//! final, but not those of discussions and chatrooms.
-//!
-//! A *fact* is a replicated setting: of two with the same key, the later one wins. A *record* is a fact whose
-//! key is a table, an owner (here the group) and a name (here the node).
+//! Dismissals of groups. A *final* dismissal also counts as a leave of everybody who was a member at its
+//! time. So it ends even the memberships that its author had not heard of. Final dismissals need feature
+//! level 4. Those of all groups are then final, but not those of discussions and chatrooms.
 //!
 //! Each dismissal replaces the fact [`GroupSetting::Dismissed`], but the time of a final one has to outlast
 //! later dismissals. Its author therefore writes a record before that fact. Each node has its own record, so

@@ -1,10 +1,9 @@
 //! Erasures of users.
 //!
-//! An erasure deletes the data of a user. It is stored as a permanent *record*: a *fact* (a replicated
-//! setting) whose key has a table and a name. The name is the `UserId`, a hash, in hexadecimal. The erasure
-//! covers what the user wrote up to the time of the record: messages, amendments, recalls, read marks and
-//! personal facts, and the system messages to the user. Later *items* (entries of the log) are those of a new
-//! user with the same id.
+//! An erasure deletes the data of a user. It is stored as a permanent record. The record's name is the
+//! `UserId`, a hash, in hexadecimal. The erasure covers what the user wrote up to the time of the record:
+//! messages, amendments, recalls, read marks and personal facts, and the system messages to the user. Later
+//! items are those of a new user with the same id.
 
 use super::{Body, Fact, FactKey, FactValue, Item, MemberSetting, Table};
 use crate::model::{Kind, Message, Timestamp, UserId, UserKey};
@@ -59,9 +58,9 @@ impl Item {
             Body::Fact(key, fact) => [key.person(fact), None],
             Body::Membership(_) | Body::Event(_) | Body::Unreadable => return false,
         };
-        // A *stream* is a message that is sent in pieces. If its writer stops, a node stores it
-        // as *interrupted*. A node that does not know the erasure yet can do so with a time after the
-        // erasure. Such a message therefore counts from the time in its id, when the stream began.
+        // If the writer of a streamed message stops, a node stores the message as *interrupted*. A node that
+        // does not know the erasure yet can do so with a time after the erasure. Such a message therefore
+        // counts from the time in its id, when the stream began.
         let written_at = || match self.message() {
             Some(message) if message.is_interrupted() => concerned.message.time().min(message.at),
             _ => self.at(),

@@ -3,11 +3,7 @@
 //! A fact has a [key](FactKey), a time and a [value](FactValue), which a removal leaves empty. The comment
 //! of each key describes its value: "this time" is a `FactValue::Time`, not the time of the fact.
 //!
-//! A *feature level* is a number that says which kinds of data all nodes of the cluster can read. A node
-//! writes a key only after the cluster has reached the level of that key.
-//!
-//! The back end manages the members of a *group*. A *hosted* group also has an owner and managers. The
-//! members of a *discussion* manage it themselves. Those of a *chatroom* are the users who have it open.
+//! A node writes a key only after the cluster has reached the feature level of that key.
 
 use super::{Table, Vector};
 use crate::model::{Conversation, ConversationId, Kind, NodeId, Timestamp, UserKey};
@@ -122,7 +118,7 @@ pub enum ConversationSetting {
     MarkedUnread,
 }
 
-/// How chatrooms treat the messages of a *class*: a type of content, such as `RC:TxtMsg`.
+/// How chatrooms treat the messages of a class.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Priority {
     /// They are discarded first.

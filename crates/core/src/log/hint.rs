@@ -1,12 +1,10 @@
 //! Hints tell connected devices to read something again.
 //!
-//! A hint is stored as a *fact*: a replicated value with a key. It is written after the facts of the change
-//! that it announces. Every node stores one author's facts in order, so it has the change before it tells its
-//! sessions.
+//! A hint is stored as a fact. It is written after the facts of the change that it announces. Every node
+//! stores one author's facts in order, so it has the change before it tells its sessions.
 //!
-//! The key is a *record* key: `Table::HINTS`, an owner (the user or group of the audience) and a name. A node
-//! gives the hint when it processes the fact, so the same key and value can be written again for the next
-//! change.
+//! The key is that of a record: `Table::HINTS`, the user or group of the audience, and a name. A node gives
+//! the hint when it processes the fact, so the same key and value can be written again for the next change.
 
 use super::{Fact, FactKey, FactValue, Table};
 use crate::model::UserKey;
@@ -19,7 +17,7 @@ pub enum Hint {
     Contacts,
     /// The requests that the user has sent or can answer.
     Requests,
-    /// The hosted group (one that its members manage) with this id.
+    /// The hosted group with this id.
     Group(Arc<str>),
 }
 

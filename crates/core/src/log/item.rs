@@ -3,10 +3,8 @@
 //! An item is a message, something that happens to a message, or a fact. It has an id that is the same on all
 //! nodes, and is kept both decoded and as the bytes that nodes store and exchange.
 //!
-//! A *recall* removes the content of a message, which is then *blank*. An *amendment* is any other change of
-//! a message, such as an edit, a reaction, or a change of the *expansion*: the keys and values that an
-//! application attaches to a message. A *personal* amendment concerns only the user who has made it. A *fact*
-//! is a setting with a key. An *imported* message was sent through another service.
+//! A *personal* amendment concerns only the user who has made it. An *imported* message was sent through
+//! another service.
 //!
 //! An *optional field* is appended to the encoding of an item, where earlier versions ignore it. Serde skips
 //! such a field, and the module `encoding` writes and reads it.

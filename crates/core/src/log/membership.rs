@@ -2,8 +2,8 @@
 //! sees.
 //!
 //! A *change* is a join or a leave. Each node dates its changes by its own clock, so a change can have a
-//! timestamp in the future. Imports from another service write changes too, and can *withdraw* a membership
-//! again, see the module `imported`.
+//! timestamp in the future. Imports write changes too, and can withdraw a membership again, see the module
+//! `imported`.
 
 mod imported;
 
@@ -11,8 +11,8 @@ use crate::model::{Clock, ConversationId, Kind, Timestamp, UserKey};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
-/// A user joins or leaves a group. This is a *fact* (a replicated setting), so every node stores it before
-/// the messages that depend on it.
+/// A user joins or leaves a group. This is a fact, so every node stores it before the messages that depend on
+/// it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Membership {
     /// Kind of the group.

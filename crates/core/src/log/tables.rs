@@ -1,9 +1,8 @@
 //! The registry of all tables of [records](super::FactKey::Record).
 //!
-//! A record is a replicated key with a value, of which the latest write wins. A table can only be declared
-//! here, and has to say whether its records are personal data. That decides whether they are part of a user's
-//! export, and of an *erasure*, the deletion of a user's data. The numbers are stored and sent between nodes,
-//! so a number is never used again.
+//! A table can only be declared here, and has to say whether its records are personal data. That decides
+//! whether they are part of a user's export, and of an erasure. The numbers are stored and sent between
+//! nodes, so a number is never used again.
 //!
 //! The key of a record is its table, an *owner* (a user, a group, an app or the cluster) and a *name*. A
 //! record "without a name" has the empty one. `fact.rs` assigns each table its feature level, which says

@@ -1,14 +1,9 @@
 //! Item ids and version vectors.
 //!
-//! An *item* is the unit of replication. A *fact* is an item with a setting, such as a name or a ban. Here,
-//! *messages* stands for all other items.
+//! Here, *messages* stands for all items except facts.
 //!
-//! The node that accepts an item is its *author*, and numbers it. Every node stores the items of a [`Series`]
-//! in the order of their numbers, so the highest number of each series describes all that a node or a device
-//! has.
-//!
-//! An *epoch* is a period in which an author numbers its items without a break. A vector *covers* the items
-//! up to its numbers.
+//! Every node stores the items of a [`Series`] in the order of their numbers, so the highest number of each
+//! series describes all that a node or a device has.
 
 use crate::model::NodeId;
 use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};

@@ -1,9 +1,8 @@
 //! The weight of an item: its approximate size in bytes in a *frame*, the JSON that a device gets. The weight
 //! limits the pages of reads, and what is sent to a device before the device confirms it.
 //!
-//! The item's binary encoding in the log can be much smaller. It lacks the *amendments* that a read attaches
-//! to a message, such as reactions and the *expansion* (an application's keys and values). And JSON needs up
-//! to six bytes for a character.
+//! The item's binary encoding in the log can be much smaller. It lacks the amendments that a read attaches to
+//! a message, such as reactions and the expansion. And JSON needs up to six bytes for a character.
 
 use super::{Amend, Amended, Body, Item};
 use crate::model::Message;

@@ -1,6 +1,6 @@
-//! Which *members* (fields of the JSON object) of a message's content are text. That depends on the
-//! message's *class*, its type of content. Classes that begin with `RC:` are built in, and applications
-//! define the others. The filter for sensitive words, the search and push notifications read this table.
+//! Which *members* (fields of the JSON object) of a message's content are text. That depends on the message's
+//! class. Classes that begin with `RC:` are built in, and applications define the others. The filter for
+//! sensitive words, the search and push notifications read this table.
 //!
 //! `tests/services/words-page.test.js` compares it with what the chat page shows.
 

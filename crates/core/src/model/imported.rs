@@ -1,5 +1,4 @@
-//! The ids of messages that were imported from another service, where each had an *old id*. See
-//! `docs/decisions/migration.md`.
+//! The ids of messages that were imported from another service. See `docs/decisions/migration.md`.
 //!
 //! A message id has 128 bits, and begins with 48 bits of time in milliseconds. In the id of an imported
 //! message, these fields follow. They are part of the stored format.

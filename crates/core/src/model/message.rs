@@ -1,12 +1,9 @@
 //! Messages, with their flags, notifications and mentions.
 //!
-//! A message is stored as an *item* of the log, the unit of replication. Fields with `#[serde(skip)]` are
-//! stored too, as *optional fields* of that item: they are appended to its encoding, where earlier versions
-//! ignore them.
+//! A message is stored as an item of the log. Fields with `#[serde(skip)]` are stored too, as *optional
+//! fields* of that item: they are appended to its encoding, where earlier versions ignore them.
 //!
-//! The *back end* is the server program of an app, which calls the server API. RongCloud is the chat service
-//! whose SDKs and message classes (`RC:…`) are supported. A *recall* removes the content of a message for
-//! everybody.
+//! RongCloud is the chat service whose SDKs and message classes (`RC:…`) are supported.
 
 use super::{Content, Conversation, ConversationId, DeviceId, Kind, MessageId, Timestamp, UserKey};
 use serde::{Deserialize, Serialize, de::IgnoredAny};
@@ -89,14 +86,13 @@ pub enum Origin {
 /// Further properties of a message. Earlier versions neither write nor read them.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Marks {
-    /// Clients cannot edit or recall the message, nor change its *expansion*: the keys and values that an app
-    /// attaches to it.
+    /// Clients cannot edit or recall the message, nor change its expansion.
     pub locked: bool,
     /// Set in the [notices](Message::is_notice) of clients and nodes. The back end has [`Flags::FROM_SERVER`]
     /// instead.
     pub origin: Option<Origin>,
-    /// The message is the final form of a *stream*: a text that was sent in pieces while it was written. An
-    /// optional field of the item, after the other marks.
+    /// The message is the final form of a streamed message. An optional field of the item, after the other
+    /// marks.
     #[serde(skip)]
     pub streamed: bool,
     /// RongCloud's SDKs do not show it as the last message of its conversation. An optional field of the

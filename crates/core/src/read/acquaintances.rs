@@ -72,9 +72,6 @@ impl Observer {
 }
 
 /// Whether two users are friends, or one has written to the other.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn are_in_touch(view: View<'_>, user: &UserKey, other: &UserKey) -> Result<bool> {
     let chat = ConversationId::of(Kind::Private, user.app(), user.id(), other.id());
     Ok(user == other || !newest(view, chat, 1)?.is_empty() || friends::are_friends(view, user, other)?)
@@ -84,9 +81,6 @@ pub fn are_in_touch(view: View<'_>, user: &UserKey, other: &UserKey) -> Result<b
 ///
 /// It tries three sources in turn, and each can only raise a tie: personal contact, common groups, and the
 /// senders of recent messages.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn ties(view: View<'_>, observer: &Observer, others: &[UserKey]) -> Result<Vec<Tie>> {
     let user = &observer.user;
     let mut ties =
@@ -207,8 +201,8 @@ fn group_tie(view: View<'_>, user: &UserKey, own_groups: &Groups, other: &UserKe
     Ok(tie)
 }
 
-/// Whether a group is about a *subject*, such as an article or a ticket, and the back end has made it
-/// read-only. A read-only group without a subject counts as paused, not as ended.
+/// Whether a group is about a subject, and the back end has made it read-only. A read-only group without a
+/// subject counts as paused, not as ended.
 fn has_ended(view: View<'_>, user: &UserKey, (kind, id): &(Kind, Arc<str>)) -> Result<bool> {
     let Ok(id) = user.sibling(id) else { return Ok(false) };
     let group = GroupKey::new(*kind, id);

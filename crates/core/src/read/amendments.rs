@@ -1,14 +1,12 @@
 //! Applies amendments to the messages that a user reads.
 //!
-//! An *amendment* is an item that changes a message: an edit, a reaction, a change of its expansion, or a
-//! deletion for one user, who *hides* one message or *clears* a conversation. Each amendment is stored apart
-//! from its message, so reads apply it. An *item* is an entry of the log, and a *row* describes one in the
-//! history index.
+//! Besides edits, reactions and changes of the expansion, amendments include deletions for one user, who
+//! *hides* one message or *clears* a conversation. Each amendment is stored apart from its message, so reads
+//! apply it.
 //!
 //! The rows of amendments are under conversation ids of their own, their *homes*, and are sorted by the id of
 //! the message that they change. That id begins with a time, which the sender chooses. So it can differ from
-//! `at`, the time when a node accepted the item. A message that was sent again has several items with one id:
-//! its *copies*.
+//! `at`, the time when a node accepted the item.
 
 use super::{Shown, View, quotes::without_recalled_quote, rows::Rows};
 use crate::{
@@ -265,20 +263,14 @@ pub(super) fn apply_stored(
 }
 
 /// All amendments of a message that its users see.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn amendments(view: View<'_>, conversation: ConversationId, id: MessageId) -> Result<Vec<Arc<Item>>> {
     let mut all = Vec::new();
     view.each_item(&positions(view, conversation.amendments(), id)?, |item| all.push(item))?;
     Ok(all)
 }
 
-/// Returns the expansion of a message: the keys and values that an application has attached to it. If
-/// `conversation` is `None`, uses the oldest message of the app that has this id and an expansion.
-///
-/// # Errors
-/// If the store cannot be read.
+/// Returns the expansion of a message. If `conversation` is `None`, uses the oldest message of the app that
+/// has this id and an expansion.
 pub fn expansion(
     view: View<'_>,
     app: &str,

@@ -1,5 +1,4 @@
-//! Reads the attributes of chatrooms: keys and values that users attach to a room. Each is a *fact*: a
-//! replicated setting with a key and a time. A removed one stays as a fact without a value.
+//! Reads the attributes of chatrooms. Each is a fact. A removed one stays as a fact without a value.
 //!
 //! Facts are sorted by key, so the attributes of a room are adjacent, and so are those of an app. A scan
 //! begins after a key that sorts before them, and ends at the first key for which `in_list` is false.
@@ -47,9 +46,6 @@ impl Attribute {
 
 /// The attributes of a chatroom. Those that were set before the room was created belong to an earlier room
 /// with the same id.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn attributes(view: View<'_>, room: &GroupKey) -> Result<Vec<Attribute>> {
     let Some(created) = group_setting(view, room, GroupSetting::Created)? else { return Ok(Vec::new()) };
 
@@ -61,9 +57,6 @@ pub fn attributes(view: View<'_>, room: &GroupKey) -> Result<Vec<Attribute>> {
 
 /// The attributes that a user has set, each with the id of its chatroom. Looks through all attributes of the
 /// app.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn attributes_by(view: View<'_>, user: &UserKey) -> Result<Vec<(Arc<str>, Attribute)>> {
     let first = FactKey::Attribute(GroupKey::new(Kind::Chatroom, UserKey::before_all(user.app())), "".into());
     let in_list = |key: &FactKey| matches!(key, FactKey::Attribute(room, _) if room.key.app() == user.app());

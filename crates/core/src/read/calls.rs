@@ -66,9 +66,6 @@ pub struct FoundCall {
 
 impl CallQuery {
     /// Runs the query.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub fn read(&self, view: View<'_>) -> Result<FoundCall> {
         let item = super::seen_message(view, &self.user, &self.conversation, self.id, self.now)?;
 

@@ -1,9 +1,5 @@
 //! Finds what a device lacks when it connects, or after it was too slow.
 //!
-//! A device's *cursor* is the version vector of the items that it has. A *checkpoint* is the node's version
-//! vector at an earlier position of its log. The *inbox* of a user is an index of private messages and read
-//! marks. A *row* of an index describes an item, so that the item need not be loaded.
-//!
 //! A catch-up reads the user's inbox, and the newest messages of the user's groups, up to the current end of
 //! the log. The state machine then adds newer items, or starts another catch-up.
 //!
@@ -224,9 +220,6 @@ impl Lacks {
 
 impl CatchUp {
     /// For a device that connects with the cursor `known`, or without one. `now` is the time.
-    ///
-    /// # Errors
-    /// If the store cannot be read or written.
     pub fn begin(
         view: View<'_>,
         user: &UserKey,
@@ -310,9 +303,6 @@ impl CatchUp {
 
     /// A further catch-up for a connected device that has everything up to the position `after`. `known` is
     /// what it had when it connected, `cursor` what it has now.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub fn resume(
         view: View<'_>,
         user: &UserKey,
@@ -392,9 +382,6 @@ impl CatchUp {
 
     /// Reads the next page of at most `limit` entries. It ends after the entry that makes the total size
     /// exceed `bytes`.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub fn next(&mut self, view: View<'_>, limit: usize, bytes: usize) -> Result<Page> {
         let store = SkippingDamage { store: view.store };
         let view = if self.skips_damage { View { store: &store, ..view } } else { view };

@@ -5,10 +5,9 @@
 //! message id begins with a time, so a greater id is newer.
 //!
 //! A [`Summary`] holds a user's read marks in one conversation, and the newest message if it is between two
-//! users. The newest message of a group comes from the group's history. An *item* is an entry of the log, and
-//! a *row* describes one in an index. A summary's `read` and `removed` are version vectors: they *cover* the
-//! items that the user had read, and those that no longer keep the conversation in the list. *Imported*
-//! messages come from another service, and have their rows under a separate conversation id.
+//! users. The newest message of a group comes from the group's history. A summary's `read` and `removed` are
+//! version vectors: they *cover* the items that the user had read, and those that no longer keep the
+//! conversation in the list. Imported messages have their rows under a separate conversation id.
 //!
 //! `Lister` reads in three steps, each more costly and for fewer conversations: a `Place` is enough for
 //! sorting, a `Candidate` is known to be in the list, and a [`Listed`] has its last message and unread count.
@@ -418,9 +417,6 @@ impl Filling<'_> {
 /// The first page has all pinned conversations. Conversations whose newest messages have the same id are
 /// never split between pages. If a page exceeds its size for these reasons, the further contents are
 /// shortened.
-///
-/// # Errors
-/// If the store cannot be read or written.
 pub fn conversation_page(
     view: View<'_>,
     user: &UserKey,
@@ -454,9 +450,6 @@ pub fn conversation_page(
 
 /// Like [`conversation_page`], without `preview` and without a saved order. Also returns whether there may be
 /// more.
-///
-/// # Errors
-/// If the store cannot be read or written.
 pub fn conversations(
     view: View<'_>,
     user: &UserKey,
@@ -470,9 +463,6 @@ pub fn conversations(
 }
 
 /// One conversation, if it is listed.
-///
-/// # Errors
-/// If the store cannot be read or written.
 pub fn conversation(view: View<'_>, user: &UserKey, which: &Conversation) -> Result<Option<Listed>> {
     let store = SkippingDamage { store: view.store };
     let view = View { store: &store, ..view };
@@ -484,17 +474,11 @@ pub fn conversation(view: View<'_>, user: &UserKey, which: &Conversation) -> Res
 }
 
 /// Unread messages of all conversations together: [`Unread::count`] and [`Unread::partial`].
-///
-/// # Errors
-/// If the store cannot be read or written.
 pub fn all_unread(view: View<'_>, user: &UserKey) -> Result<Unread> {
     sum_unread(view, user, |_| true)
 }
 
 /// The number on an application's icon: [`all_unread`] without the conversations that the user has muted.
-///
-/// # Errors
-/// If the store cannot be read or written.
 pub fn unmuted_unread(view: View<'_>, user: &UserKey) -> Result<Unread> {
     let muted = super::conversations_with(view, user, ConversationSetting::DoNotDisturb)?;
     let muted: BTreeSet<_> = muted.into_iter().map(|(conversation, _)| conversation).collect();

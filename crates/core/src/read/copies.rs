@@ -1,5 +1,4 @@
-//! Decides which of several items with one id, its *copies*, is the message. An *item* is an entry of
-//! the log. A *row* is an index entry with an item's position, id and flags, but without its content.
+//! Decides which of several items with one id, its *copies*, is the message.
 //!
 //! A message is identified by its conversation and its id. Its sender chooses the id, so the log can have
 //! several items for it, with any contents. Of those that a reader sees, all nodes choose the same by these
@@ -68,9 +67,6 @@ pub(super) fn choose_row<'r>(
 }
 
 /// A message without its amendments, among the copies for which `sees` is true.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn message(
     view: View<'_>,
     conversation: ConversationId,
@@ -85,9 +81,6 @@ pub fn message(
 }
 
 /// A message without its amendments, if `user` can read it in the history.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn seen_message(
     view: View<'_>,
     user: &UserKey,
@@ -101,9 +94,6 @@ pub fn seen_message(
 
 /// The members to whom the copies of a message are *directed*, so that only they see it. An empty list stands
 /// for all members. It is returned if one copy is not directed, or the list would be too long for an item.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn receivers(view: View<'_>, conversation: ConversationId, id: MessageId) -> Result<Arc<[Arc<str>]>> {
     const MAX_RECEIVERS: usize = 10_000;
     let rows = view.rows_of(conversation, id)?;

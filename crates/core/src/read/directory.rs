@@ -1,8 +1,7 @@
 //! Reads users from the facts: their profiles, blocks and bans. Also reads the facts about the cluster.
 //!
-//! A *fact* is a setting with a key and a value. A *removed* fact stays in the store, without a value. The
-//! store sorts facts by key, so a list is a scan that stops at the first key of another kind or owner. Other
-//! modules use [`list`] for that, too.
+//! A *removed* fact stays in the store, without a value. The store sorts facts by key, so a list is a scan
+//! that stops at the first key of another kind or owner. Other modules use [`list`] for that, too.
 
 use super::View;
 use crate::{
@@ -33,9 +32,6 @@ pub struct Profile {
 }
 
 /// The profile of a user.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn profile(view: View<'_>, user: &UserKey) -> Result<Profile> {
     let text = |key: FactKey| {
         let fact = view.store.fact(&key)?;
@@ -94,9 +90,6 @@ pub(super) fn list_if(
 }
 
 /// The feature levels that the cluster has reached, and the nodes that it has forgotten.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn cluster(view: View<'_>) -> Result<Vec<(FactKey, Fact)>> {
     let mut facts: Vec<(FactKey, Fact)> = Vec::new();
     // The keys `Level` and `Forgotten` are adjacent in the order of keys.
@@ -113,9 +106,6 @@ pub fn cluster(view: View<'_>) -> Result<Vec<(FactKey, Fact)>> {
 }
 
 /// Registered users of an app, in order of their ids, after the user `after`.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn users(view: View<'_>, app: &str, after: &str, limit: usize) -> Result<Vec<UserKey>> {
     let first = UserKey::new(app, after).unwrap_or_else(|_| UserKey::before_all(app));
     let of_app = |key: &FactKey| matches!(key, FactKey::Registered(user) if user.app() == app);
@@ -124,9 +114,6 @@ pub fn users(view: View<'_>, app: &str, after: &str, limit: usize) -> Result<Vec
 }
 
 /// Whom a user has blocked, newest first.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn blocks(view: View<'_>, user: &UserKey) -> Result<Vec<Arc<str>>> {
     let own = |key: &FactKey| matches!(key, FactKey::Blocked(owner, _) if owner == user);
     let mut facts = list(view, FactKey::Blocked(user.clone(), "".into()), ALL, own)?;
@@ -136,9 +123,6 @@ pub fn blocks(view: View<'_>, user: &UserKey) -> Result<Vec<Arc<str>>> {
 }
 
 /// Users of an app who are banned at `now`, and until when. The longest bans come first.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn banned(view: View<'_>, app: &str, now: Timestamp) -> Result<Vec<(UserKey, Timestamp)>> {
     let of_app = |key: &FactKey| matches!(key, FactKey::Banned(user) if user.app() == app);
     let facts = list(view, FactKey::Banned(UserKey::before_all(app)), ALL, of_app)?;

@@ -15,9 +15,6 @@ use crate::{
 };
 
 /// All dismissals of a group that have an effect.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn dismissals(view: View<'_>, group: &GroupKey) -> Result<Dismissals> {
     let last = view.store.fact(&FactKey::Group(GroupSetting::Dismissed, group.clone()))?;
     match last {

@@ -68,9 +68,6 @@ struct Step {
 
 /// At most `limit` registered users of an app whose name or id contains `text`, ignoring case and accents. A
 /// user without a name matches only if the id begins with exactly `text`.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn find_users(
     view: View<'_>,
     app: &str,

@@ -33,9 +33,6 @@ pub fn remark_key(user: &UserKey, other: &UserKey) -> FactKey {
 }
 
 /// The record that `user` has of `other`, if they are friends.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn get(view: View<'_>, user: &UserKey, other: &UserKey) -> Result<Option<Friend>> {
     // Both records have to exist. That of `user` is the last one.
     let facts = view.store.facts_of(&[key(other, user), key(user, other)])?;
@@ -44,17 +41,11 @@ pub fn get(view: View<'_>, user: &UserKey, other: &UserKey) -> Result<Option<Fri
 }
 
 /// Whether two users are friends.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn are_friends(view: View<'_>, user: &UserKey, other: &UserKey) -> Result<bool> {
     Ok(get(view, user, other)?.is_some())
 }
 
 /// All friends of a user, in the order of their ids.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn all(view: View<'_>, user: &UserKey) -> Result<Vec<(UserKey, Friend)>> {
     let own_halves = records::of::<Friend>(view, Table::FRIENDS, user)?.into_iter();
     let mut friends: Vec<_> =
@@ -67,18 +58,12 @@ pub fn all(view: View<'_>, user: &UserKey) -> Result<Vec<(UserKey, Friend)>> {
 }
 
 /// The name that `user` has given to `other`. Empty if there is none.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn remark(view: View<'_>, user: &UserKey, other: &UserKey) -> Result<Arc<str>> {
     Ok(records::get(view, Table::REMARKS, user, other.id())?.unwrap_or_default())
 }
 
 /// Whether an app that allows messages only between friends refuses those of two users. Below feature level
 /// 3, nobody can have friends, so it refuses none.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn are_strangers(view: View<'_>, user: &UserKey, other: &UserKey) -> Result<bool> {
     if user == other || are_friends(view, user, other)? {
         return Ok(false);

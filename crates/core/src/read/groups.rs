@@ -1,12 +1,12 @@
 //! Groups, discussions and chatrooms: members and settings.
 //!
-//! Settings are *facts*: of those with one key, the latest counts. A *dismissal* ends a group, and a new
-//! group can then have its id. A setting from before the last dismissal belongs to the earlier group, and is
-//! ignored. The exception is a dismissal that keeps the mutes, the bans and the restriction of a chatroom,
-//! see `penalties_since`. A fact without a value is a removed setting.
+//! Settings are facts. After a dismissal, a new group can have the same id. A setting from before the last
+//! dismissal belongs to the earlier group, and is ignored. The exception is a dismissal that keeps the mutes,
+//! the bans and the restriction of a chatroom, see `penalties_since`. A fact without a value is a removed
+//! setting.
 //!
-//! A `GroupKey` names a group, a discussion (which its members manage) or a chatroom. Its id, like that of a
-//! message class (a type of content), is kept in a `UserKey`: an app and an id.
+//! A `GroupKey` names a group, a discussion or a chatroom. Its id, like that of a message class, is kept in a
+//! `UserKey`: an app and an id.
 //!
 //! The store sorts facts by key, so the facts of one list are adjacent. `list` reads them: it begins after
 //! the given key, skips removed facts, and stops at the first key that fails `in_list`.
@@ -34,9 +34,6 @@ fn setting(view: View<'_>, key: FactKey) -> Result<Option<Fact>> {
 }
 
 /// When a group was last dismissed. [`Timestamp::ZERO`] if it never was.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn dismissed(view: View<'_>, group: &GroupKey) -> Result<Timestamp> {
     let fact = view.store.fact(&FactKey::Group(GroupSetting::Dismissed, group.clone()))?;
     Ok(fact.map_or(Timestamp::ZERO, |fact| fact.at))
@@ -46,9 +43,6 @@ pub fn dismissed(view: View<'_>, group: &GroupKey) -> Result<Timestamp> {
 ///
 /// That is usually the time of the last dismissal. If that dismissal keeps the mutes and bans, the value of
 /// its fact is the time to use instead.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn penalties_since(view: View<'_>, group: &GroupKey) -> Result<Timestamp> {
     let fact = view.store.fact(&FactKey::Group(GroupSetting::Dismissed, group.clone()))?;
     Ok(match fact {
@@ -82,9 +76,6 @@ fn current(view: View<'_>, group: &GroupKey, key: FactKey) -> Result<Option<Fact
 
 /// The latest fact with each key, removed or not. `None` if there is none, or if it is a member setting or an
 /// attribute of an earlier group or chatroom with the same id. Other facts are not checked for that.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn valid_facts(view: View<'_>, keys: &[FactKey]) -> Result<Vec<Option<Fact>>> {
     let valid = |(key, fact): (&FactKey, Option<Fact>)| {
         let since = match key {
@@ -101,9 +92,6 @@ pub fn valid_facts(view: View<'_>, keys: &[FactKey]) -> Result<Vec<Option<Fact>>
 }
 
 /// The discussions to which `by` has invited the user `invited`. The user may have left some of them.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn invitations(view: View<'_>, by: &UserKey, invited: &str) -> Result<Vec<Arc<str>>> {
     let in_list = |key: &FactKey| match key {
         FactKey::Invited(inviter, user, _) => inviter == by && **user == *invited,
@@ -117,9 +105,6 @@ pub fn invitations(view: View<'_>, by: &UserKey, invited: &str) -> Result<Vec<Ar
 
 /// The keys of the settings that a group has, including its settings for single users. The times of its
 /// creation and dismissal are not among them.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn all_settings(view: View<'_>, group: &GroupKey) -> Result<Vec<FactKey>> {
     use {GroupSetting as G, MemberSetting as M};
     let mut keys = Vec::new();
@@ -149,17 +134,11 @@ pub fn all_settings(view: View<'_>, group: &GroupKey) -> Result<Vec<FactKey>> {
 }
 
 /// The setting of a group.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn group_setting(view: View<'_>, group: &GroupKey, which: GroupSetting) -> Result<Option<Fact>> {
     current(view, group, FactKey::Group(which, group.clone()))
 }
 
 /// The setting of a group for a user.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn member_setting(
     view: View<'_>,
     group: &GroupKey,
@@ -170,25 +149,16 @@ pub fn member_setting(
 }
 
 /// The name of a group. `None` if it has none, or does not exist.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn group_name(view: View<'_>, group: &GroupKey) -> Result<Option<Arc<str>>> {
     Ok(group_setting(view, group, GroupSetting::Name)?.and_then(|fact| fact.text().cloned()))
 }
 
 /// The time that a user has to wait between two messages to a chatroom. Zero without slow mode.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn slow_mode(view: View<'_>, room: &GroupKey) -> Result<Duration> {
     Ok(group_setting(view, room, GroupSetting::SlowMode)?.map_or_default(|fact| fact.seconds()))
 }
 
 /// Whether a group has a name or members.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn group_exists(view: View<'_>, group: &GroupKey) -> Result<bool> {
     if group_name(view, group)?.is_some() {
         return Ok(true);
@@ -199,9 +169,6 @@ pub fn group_exists(view: View<'_>, group: &GroupKey) -> Result<bool> {
 
 /// The discussion with this id, or else the group. The node chooses the ids of discussions, so no group of an
 /// app has one by accident.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn group_or_discussion(view: View<'_>, id: UserKey) -> Result<GroupKey> {
     let group = GroupKey::new(Kind::Group, id.clone());
     let discussion = GroupKey::new(Kind::Discussion, id);
@@ -211,9 +178,6 @@ pub fn group_or_discussion(view: View<'_>, id: UserKey) -> Result<GroupKey> {
 
 /// The kind of the conversation that a back end means. A back end may call a discussion a group, or the
 /// reverse, so `named` is corrected if only the other kind exists with this id.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn meant_kind(view: View<'_>, named: Kind, id: &UserKey) -> Result<Kind> {
     let other = match named {
         Kind::Group => Kind::Discussion,
@@ -225,9 +189,6 @@ pub fn meant_kind(view: View<'_>, named: Kind, id: &UserKey) -> Result<Kind> {
 }
 
 /// Groups of an app with this setting, in order of their ids, after the group with the id `after`.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn groups_with(
     view: View<'_>,
     app: &str,
@@ -261,9 +222,6 @@ pub fn groups_with(
 }
 
 /// Message classes of an app with this priority. The id of each key is the class.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn classes(view: View<'_>, app: &str, priority: Priority) -> Result<Vec<UserKey>> {
     let in_list = |key: &FactKey| match key {
         FactKey::Class(listed, class) => *listed == priority && class.app() == app,
@@ -274,9 +232,6 @@ pub fn classes(view: View<'_>, app: &str, priority: Priority) -> Result<Vec<User
 }
 
 /// The message classes of all apps that have a priority.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn all_classes(view: View<'_>) -> Result<Vec<(UserKey, Priority)>> {
     let mut all = Vec::new();
     for priority in [Priority::Low, Priority::High] {
@@ -288,9 +243,6 @@ pub fn all_classes(view: View<'_>) -> Result<Vec<(UserKey, Priority)>> {
 }
 
 /// Users for whom a group has this setting.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn members_with(view: View<'_>, group: &GroupKey, which: MemberSetting) -> Result<Vec<(Arc<str>, Fact)>> {
     let in_list = |key: &FactKey| match key {
         FactKey::Member(setting, in_group, _) => *setting == which && in_group == group,
@@ -305,9 +257,6 @@ pub fn members_with(view: View<'_>, group: &GroupKey, which: MemberSetting) -> R
 
 /// At most `limit` members of a group after the user `after`, in the order of their ids, and when they
 /// joined. Returns whether there are more.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn members(view: View<'_>, group: &GroupKey, after: &str, limit: usize) -> Result<(Vec<Member>, bool)> {
     let mut members = Vec::new();
     let mut after: Arc<str> = after.into();

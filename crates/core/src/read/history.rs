@@ -1,11 +1,9 @@
 //! Pages of a conversation's history.
 //!
-//! An *item* is an entry of the log, such as a message. A *row* of the history index has an item's position,
-//! message id and flags, but no content. Rows are sorted by message id, and a message id begins with a time.
-//! A page is found in the rows, and only its messages are loaded from the log.
+//! Rows are sorted by message id, and a message id begins with a time. A page is found in the rows, and only
+//! its messages are loaded from the log.
 //!
-//! A message that was sent again has several items, its *copies*, of which one is
-//! [chosen](choose). *Amendments* such as edits and reactions are separate items, and are applied here.
+//! Of the copies of a message, one is [chosen](choose). Amendments are separate items, and are applied here.
 //! The *reader* is the user who reads, with the times during which that user has access to a group.
 
 use super::{
@@ -103,9 +101,6 @@ impl Size {
 
 /// Reads a page of at most `limit` messages, with their amendments. It ends after the message that makes the
 /// total size exceed `bytes`.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn history(
     view: View<'_>,
     conversation: ConversationId,

@@ -1,8 +1,8 @@
 //! Finds imported messages by the ids that they had in the other service, and decides how they affect removed
 //! conversations and read marks.
 //!
-//! That id is the message's *old id*. The store has a *note*, an entry of its own bookkeeping, for each old
-//! id and conversation, whose value is the position of the message in the log.
+//! That id is the message's *old id*. The store has a note for each old id and conversation, whose value is
+//! the position of the message in the log.
 //!
 //! The index rows of imported messages are under a separate id, `conversation.imported()`. So a scan of
 //! `conversation` itself returns only messages that were not imported.
@@ -17,9 +17,6 @@ use std::sync::Arc;
 
 /// The messages with these old ids in these conversations, in the order of `ids`. `None` for one that is
 /// unknown or deleted.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn imported(view: View<'_>, ids: &[(OldId, ConversationId)]) -> Result<Vec<Option<Arc<Item>>>> {
     let notes: Vec<_> = ids.iter().map(|(id, conversation)| Note::imported(*id, *conversation)).collect();
     let seqs = view.store.notes_of(&notes)?;
@@ -37,9 +34,6 @@ pub fn imported(view: View<'_>, ids: &[(OldId, ConversationId)]) -> Result<Vec<O
 
 /// The messages with an old id in any conversation: the first `limit`. One id can stand for the messages to
 /// several receivers.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn imported_anywhere(view: View<'_>, id: OldId, limit: usize) -> Result<Vec<Arc<Item>>> {
     let seqs: Vec<_> =
         view.store.notes(Note::imported_anywhere(id), limit)?.into_iter().map(|(_, seq)| seq).collect();
@@ -48,9 +42,6 @@ pub fn imported_anywhere(view: View<'_>, id: OldId, limit: usize) -> Result<Vec<
 
 /// Resolves a message id that an application has given as `text`. It is tried as an old id first, and
 /// otherwise parsed as an id of this service.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn message_id(
     view: View<'_>,
     app: &str,

@@ -1,13 +1,13 @@
 //! The groups of a user, and what the user sees of them.
 //!
-//! *Group* includes discussions here, which are groups that their members manage. A user can be in any number
-//! of groups. Of the *former* groups, which the user has left, most reads need only the latest.
+//! *Group* includes discussions here. A user can be in any number of groups. Of the *former* groups, which
+//! the user has left, most reads need only the latest.
 //!
 //! An [`Access`] says which messages of a group the user sees. It follows from the user's joins and leaves,
 //! and from the *dismissals* that have ended earlier groups with the same id.
 //!
-//! Each setting of a group is a *fact*: a replicated value with the time of its write. A fact from before the
-//! last dismissal belongs to an earlier group, and does not apply.
+//! Each setting of a group is a fact. A fact from before the last dismissal belongs to an earlier group, and
+//! does not apply.
 
 use super::{
     View,
@@ -138,9 +138,6 @@ fn joined(view: View<'_>, user: &UserKey, groups: Vec<GroupOf>) -> Result<Vec<Jo
 pub type Named = (Conversation, Arc<str>);
 
 /// All groups and discussions of which a user is a member.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn groups(view: View<'_>, user: &UserKey) -> Result<Vec<Named>> {
     let mut all: Vec<Named> = Vec::new();
     loop {
@@ -154,9 +151,6 @@ pub fn groups(view: View<'_>, user: &UserKey) -> Result<Vec<Named>> {
 
 /// At most `limit` of the [`groups`] of a user after the group `after`, ordered by kind and id. Also returns
 /// whether there are more.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn groups_after(
     view: View<'_>,
     user: &UserKey,
@@ -176,27 +170,18 @@ pub fn groups_after(
 }
 
 /// Which messages of a group a user receives and counts.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn access(view: View<'_>, group: &GroupKey, user: &str) -> Result<Access> {
     let changes = view.store.member(group.conversation(), user)?;
     Ok(Access::new(changes, &super::dismissals(view, group)?))
 }
 
 /// Which messages of a chatroom its members see: all since it was last destroyed.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn room_access(view: View<'_>, room: &GroupKey) -> Result<Access> {
     Ok(Access { changes: Changes::always(), dismissed: dismissed(view, room)?, open: false })
 }
 
 /// Which messages of a group or chatroom a user can read in its history at `now`. `None` if the user never
 /// was a member of the group, is banned from the room, or the room does not exist.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn readable(view: View<'_>, group: &GroupKey, user: &str, now: Timestamp) -> Result<Option<Access>> {
     if group.kind == Kind::Chatroom {
         let exists = group_setting(view, group, GroupSetting::Created)?.is_some();
@@ -213,9 +198,6 @@ pub fn readable(view: View<'_>, group: &GroupKey, user: &str, now: Timestamp) ->
 
 /// Calls `read` with a user as the reader of a conversation's history. `None` if the user [cannot read
 /// it](readable).
-///
-/// # Errors
-/// If the store cannot be read, or `read` fails.
 pub fn as_reader<T>(
     view: View<'_>,
     user: &UserKey,
@@ -273,9 +255,6 @@ fn are_all_open(view: View<'_>, kind: Kind, key: &UserKey) -> Result<bool> {
 }
 
 /// Whether a user is banned from a chatroom at `now`.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn is_banned(view: View<'_>, room: &GroupKey, user: &str, now: Timestamp) -> Result<bool> {
     Ok(super::restrictions::ban(view, room, user, now)?.is_some())
 }

@@ -1,8 +1,7 @@
 //! Finds the newest unread message that mentions a user. An edit can add, move or remove a mention.
 //!
-//! An edit is one kind of *amendment*, an item that changes a message. A *row* is the summary of an item in
-//! an index of the store. Rows tell neither whom a message mentions nor which amendments are edits. Only the
-//! sender edits, so a message is loaded if it was sent with a mention or its sender has amended it.
+//! Rows tell neither whom a message mentions nor which amendments are edits. Only the sender edits, so a
+//! message is loaded if it was sent with a mention or its sender has amended it.
 
 use super::{
     View,

@@ -1,16 +1,11 @@
 //! Reads on behalf of users. They run on any thread, in parallel with the state machine.
 //!
 //! Each read takes a [`View`]: the store, up to the position that the state machine has processed. Most reads
-//! scan the *rows* of an index, and load from the log only the items that they return. An *item* is an entry
-//! of the log, such as a message, and a row describes one.
+//! scan the rows of an index, and load from the log only the items that they return.
 //!
-//! Nodes number their items in ascending order, in *series*. A *version vector* has the highest number of
-//! each series, and *covers* the items up to these numbers. It means the same on all nodes, whereas a
-//! position (`seq`) is local to one log.
+//! A version vector means the same on all nodes, whereas a position (`seq`) is local to one log.
 //!
-//! A *checkpoint* is the time and the version vector at some position of the log. Only some positions have
-//! one. A *reader* is the user for whom a read is made. The read returns only messages that this user may
-//! see.
+//! A *reader* is the user for whom a read is made. The read returns only messages that this user may see.
 
 pub mod acquaintances;
 mod amendments;
@@ -120,18 +115,12 @@ pub struct View<'a> {
 impl View<'_> {
     /// A user as the reader of conversations of two users. It includes when a user with this id was last
     /// erased. For a group, add [`Reader::in_group`].
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub fn reader<'a>(&self, user: &'a UserKey) -> Result<Reader<'a>> {
         let id = UserId::of(user);
         Ok(Reader::with_id(user, id, None).after(self.store.erasure(id)?))
     }
 
     /// Passes the items at these positions to `each`, unless they were deleted. Loads a few at a time.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub fn each_item(&self, seqs: &[Seq], mut each: impl FnMut(Arc<Item>)) -> Result<()> {
         for seqs in seqs.chunks(ITEMS) {
             self.store.items(seqs)?.into_iter().flatten().for_each(&mut each);
@@ -197,9 +186,6 @@ impl View<'_> {
 
     /// The newest checkpoint that satisfies `holds`, or else the default one, at the start of the log. This
     /// is a binary search: if a checkpoint satisfies `holds`, all earlier ones must, too.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub fn last_checkpoint(&self, holds: impl Fn(&Checkpoint) -> bool) -> Result<Checkpoint> {
         // The usual case when a device catches up: it lacks only the newest items.
         let newest = self.store.checkpoint(self.end.seq)?;

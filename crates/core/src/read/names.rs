@@ -24,9 +24,6 @@ pub fn authorship(user: &UserKey, group: &GroupKey, name: &str) -> (FactKey, Opt
 
 /// The current and former groups of a user whose name the user has chosen, at the time `until` or before.
 /// Each comes with the time of its name.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn named_by(view: View<'_>, user: &UserKey, until: Timestamp) -> Result<Vec<(GroupKey, Timestamp)>> {
     let mut named = Vec::new();
     for membership in view.store.groups(user, usize::MAX)? {

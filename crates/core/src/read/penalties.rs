@@ -32,9 +32,6 @@ impl Penalties {
 }
 
 /// Up to `limit` users with a penalty, by id and after the id `after`, and whether there are more.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn penalties(
     view: View<'_>,
     group: &GroupKey,

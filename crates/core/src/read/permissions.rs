@@ -17,17 +17,11 @@ pub(super) fn is_set(view: View<'_>, key: &FactKey) -> Result<bool> {
 }
 
 /// Whether `user` has blocked the user with the id `other`.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn has_blocked(view: View<'_>, user: &UserKey, other: &str) -> Result<bool> {
     is_set(view, &FactKey::Blocked(user.clone(), other.into()))
 }
 
 /// The only other member of a group of `user`, if that member has blocked `user` or is deactivated.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn blocker_in_pair(view: View<'_>, group: &GroupKey, user: &UserKey) -> Result<Option<Arc<str>>> {
     let other = super::only_other_member(view, group, user)?.and_then(|id| user.sibling(&id).ok());
     let Some(other) = other else { return Ok(None) };
@@ -41,9 +35,6 @@ pub fn blocker_in_pair(view: View<'_>, group: &GroupKey, user: &UserKey) -> Resu
 ///
 /// Blocks count only if the sender and the receiver are both members. Otherwise, a user could list any id to
 /// learn who has blocked them.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn unblocked(
     view: View<'_>,
     group: &GroupKey,
@@ -79,9 +70,6 @@ pub type Unblocked = std::result::Result<Vec<Arc<str>>, Arc<str>>;
 
 /// Why `from` cannot add `to` to a discussion or group. Whatever stops private messages or all messages to
 /// groups also stops this.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn invitation(view: View<'_>, from: &UserKey, to: &UserKey, now: Timestamp) -> Result<Option<Refused>> {
     if restrictions::is_blocked(view, from, to)? {
         return Ok(Some(Refused::Blocked { to: to.id().into() }));
@@ -104,14 +92,11 @@ pub enum NoticeAbout {
     Group,
 }
 
-/// Whether a change by this user gets a *notice*: a message that tells the group of it. A muted user must not
-/// fill the chat with notices, and gets only `MUTED_NOTICES` in an hour.
+/// Whether a change by this user gets a notice. A muted user must not fill the chat with notices, and gets
+/// only `MUTED_NOTICES` in an hour.
 ///
 /// A mute of the whole group counts only if the notice is about oneself, because the managers still manage
 /// such a group.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn may_announce(
     view: View<'_>,
     group: &GroupKey,

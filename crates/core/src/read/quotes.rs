@@ -39,9 +39,6 @@ pub fn is_reply(content: &Content) -> bool {
 }
 
 /// A message or an edit with its [`shown_content`]. Other items stay as they are.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn without_recalled_quote(view: View<'_>, item: Arc<Item>) -> Result<Arc<Item>> {
     let sender =
         item.message().map(|message| &message.from).or_else(|| item.amendment().map(|edit| &edit.by));
@@ -53,9 +50,6 @@ pub fn without_recalled_quote(view: View<'_>, item: Arc<Item>) -> Result<Arc<Ite
 }
 
 /// The content of a message in this conversation of an app, without the quote of a recalled message.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn shown_content(
     view: View<'_>,
     app: &str,

@@ -31,9 +31,6 @@ pub struct Readers {
 ///
 /// If the history is *open*, members can read messages from before they joined. Such a member counts as a
 /// receiver only after reading the message.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn readers(
     view: View<'_>,
     group: &GroupKey,

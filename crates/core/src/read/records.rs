@@ -1,8 +1,8 @@
 //! Reads [records](FactKey::Record): the general-purpose facts in which features keep their state. The key of
 //! a record consists of a table, an owner and a name.
 //!
-//! A *fact* is a replicated setting. A removed one stays in the store, without a value. The store sorts facts
-//! by key, so `list` scans from after a key until `in_list` is false, and skips removed facts.
+//! A removed fact stays in the store, without a value. The store sorts facts by key, so `list` scans from
+//! after a key until `in_list` is false, and skips removed facts.
 //!
 //! The values of records are JSON. A value that has another form than the reader expects counts as removed.
 
@@ -56,9 +56,6 @@ fn name_in<'k>(key: &'k FactKey, table: Table, owner: &UserKey) -> Option<&'k st
 }
 
 /// The value of one record.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn get<T: DeserializeOwned>(
     view: View<'_>,
     table: Table,
@@ -69,9 +66,6 @@ pub fn get<T: DeserializeOwned>(
 }
 
 /// All records of one owner, in the order of their names.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn of<T: DeserializeOwned>(view: View<'_>, table: Table, owner: &UserKey) -> Result<Vec<Record<T>>> {
     let first = FactKey::Record(table, owner.clone(), "".into());
     // `list` begins after its first key, so the record without a name is read separately.
@@ -81,9 +75,6 @@ pub fn of<T: DeserializeOwned>(view: View<'_>, table: Table, owner: &UserKey) ->
 }
 
 /// The records of one owner whose names begin with `prefix` and are longer, in the order of their names.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn below<T: DeserializeOwned>(
     view: View<'_>,
     table: Table,
@@ -97,9 +88,6 @@ pub fn below<T: DeserializeOwned>(
 
 /// Up to `limit` records of a table, in the order of app, owner and name, after the record `after`. With
 /// `app`, only those of this app. Fewer than `limit` means that there are no more.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn page<T: DeserializeOwned>(
     view: View<'_>,
     table: Table,
@@ -137,9 +125,6 @@ pub fn page<T: DeserializeOwned>(
 
 /// The facts of one owner's records whose names begin with `prefix` and are longer, in the order of their
 /// names.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn facts(view: View<'_>, table: Table, owner: &UserKey, prefix: &str) -> Result<Vec<(Arc<str>, Fact)>> {
     let in_list = |key: &FactKey| name_in(key, table, owner).is_some_and(|name| name.starts_with(prefix));
     let facts = list(view, FactKey::Record(table, owner.clone(), prefix.into()), ALL, in_list)?;
@@ -149,9 +134,6 @@ pub fn facts(view: View<'_>, table: Table, owner: &UserKey, prefix: &str) -> Res
 
 /// Up to `limit` names of one owner's records after the name `after`. Stops at the first name that is not
 /// wanted.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn names(
     view: View<'_>,
     table: Table,
@@ -165,11 +147,7 @@ pub fn names(
     Ok(facts.into_iter().filter_map(|(key, _)| key.other().cloned()).collect())
 }
 
-/// The keys of one owner's records that an import has *withdrawn*: removed, because the other service no
-/// longer has them.
-///
-/// # Errors
-/// If the store cannot be read.
+/// The keys of one owner's records that an import has withdrawn.
 pub fn withdrawn(view: View<'_>, table: Table, owner: &UserKey) -> Result<Vec<FactKey>> {
     let in_list = |key: &FactKey| name_in(key, table, owner).is_some();
     let first = FactKey::Record(table, owner.clone(), "".into());

@@ -1,10 +1,8 @@
 //! Reads the rows of a conversation page by page.
 //!
-//! A row describes an item of the log in an index. A message that was sent again has several items,
-//! its *copies*, and a page does not end between them, except with `without_copies`. A *second row* is sorted
-//! by the time of storage, so that readers find recalls, amendments and *late* messages, which were stored
-//! long after the time in their ids, among the newest rows. A *checkpoint* is a position in the log, with its
-//! time.
+//! A page does not end between the copies of a message, except with `without_copies`. Second rows, which are
+//! sorted by the time of storage, let readers find recalls, amendments and late messages among the newest
+//! rows.
 //!
 //! A message id begins with a time, and rows are sorted by id. A message is late if its id is more than
 //! `LATE_AFTER` older than the newest checkpoint when it is stored. So a reader finds all that was stored

@@ -11,9 +11,6 @@ use crate::{
 
 /// All groups and discussions that a user is or was in, and which of their messages the user can read in the
 /// history.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn readable_groups(view: View<'_>, user: &UserKey) -> Result<Vec<Joined>> {
     let mut groups = Memberships::read(view, user, Timestamp::ZERO)?.groups;
     memberships::open_histories(view, user, &mut groups)?;

@@ -1,10 +1,9 @@
 //! Finds the messages of a sender, for operators and moderators. The result includes messages that users have
 //! deleted for themselves.
 //!
-//! This module scans the *rows* of each conversation: index entries that describe its messages. Rows are
-//! sorted by message id, and an id contains the time of the sender's clock. That can be `MAX_ID_AGE` before
-//! or `MAX_ID_AHEAD` after `row.at`, when a node accepted the message. So a scan covers a wider range of ids,
-//! and filters by `row.at`.
+//! This module scans the rows of each conversation. Rows are sorted by message id, and an id contains the
+//! time of the sender's clock. That can be `MAX_ID_AGE` before or `MAX_ID_AHEAD` after `row.at`, when a node
+//! accepted the message. So a scan covers a wider range of ids, and filters by `row.at`.
 
 use super::{View, copies::message, rows::Rows};
 use crate::{
@@ -34,9 +33,6 @@ pub struct SentPage {
 /// The newest messages of `sender` in these conversations and this period, up to the id `last`. A page has
 /// more than `limit` messages only if its last id occurs in several conversations: `next` is only an id, so a
 /// page cannot end between them.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn sent_by(
     view: View<'_>,
     sender: UserId,
@@ -109,9 +105,6 @@ fn candidates(
 /// The ids of the messages that each sender has sent in a period, newest first. A sender can have several
 /// periods. For each period, about the last `rows` messages that the conversation has up to its end are
 /// searched. No message is searched twice.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn recently_sent(
     view: View<'_>,
     conversation: ConversationId,

@@ -1,7 +1,6 @@
 //! Reads a user's settings of conversations.
 //!
-//! Each setting of a conversation is a *fact*, a replicated key with a value. The setting is on while its
-//! fact has a value.
+//! Each setting of a conversation is a fact. The setting is on while its fact has a value.
 
 use super::{
     View,
@@ -26,9 +25,6 @@ pub struct Settings {
 }
 
 /// A user's settings of all conversations.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn settings(view: View<'_>, user: &UserKey) -> Result<Settings> {
     let with = |which| -> Result<_> {
         Ok(conversations_with(view, user, which)?.into_iter().map(|(conversation, _)| conversation).collect())
@@ -41,9 +37,6 @@ pub fn settings(view: View<'_>, user: &UserKey) -> Result<Settings> {
 }
 
 /// The conversations for which a user has turned a setting on, each with the time of its fact.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn conversations_with(
     view: View<'_>,
     user: &UserKey,

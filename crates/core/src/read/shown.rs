@@ -1,8 +1,5 @@
 //! Items as one user sees them: what a [`Reader`] sees, without the messages that the user has deleted singly
 //! (*hidden*) or up to some id (*cleared*), and with amendments.
-//!
-//! An *item* is an entry of the log. An *amendment* is an item that changes a message, such as an edit or a
-//! reaction. *Retention* deletes old messages.
 
 use super::{View, amendments::Amendments, copies};
 use crate::{
@@ -58,9 +55,6 @@ impl<'a> Shown<'a> {
 
     /// Whether the user has hidden or cleared the message that an item is or amends, or the item amends an
     /// expired message. Always `false` for other items, and for the amendments that hide or clear.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub fn is_deleted(&mut self, reader: Reader<'_>, item: &Item) -> Result<bool> {
         let concerned = item.concerned();
         // When the message was accepted. An amendment carries this time of its message.
@@ -74,9 +68,6 @@ impl<'a> Shown<'a> {
 
     /// Whether an item amends a message that retention has deleted. A missing message that is too new for
     /// retention does not count, because it may still arrive.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub fn amends_expired(&mut self, item: &Item) -> Result<bool> {
         let Some(amendment) = item.amendment() else { return Ok(false) };
         let concerned = item.concerned();
@@ -90,9 +81,6 @@ impl<'a> Shown<'a> {
 
     /// Whether the user has hidden or cleared the message with this id, which was accepted at the time
     /// `sent`. This node need not have it.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub fn has_deleted(
         &mut self,
         reader: Reader<'_>,
@@ -118,9 +106,6 @@ impl<'a> Shown<'a> {
     }
 
     /// A message with its amendments. `None` if it is not in the reader's history, or was recalled.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub fn message(
         &mut self,
         conversation: ConversationId,
@@ -159,9 +144,6 @@ fn is_content(item: &Item) -> bool {
 }
 
 /// The time up to which retention has deleted messages.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn expired_until(view: View<'_>) -> Result<Timestamp> {
     // `trimmed` is the position up to which the log was deleted. The checkpoint at or before it has a time.
     Ok(match view.store.state()?.trimmed {

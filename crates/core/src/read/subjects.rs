@@ -1,7 +1,7 @@
 //! What a group is about, and how it appears to one of its members.
 //!
-//! Both are stored as *facts*: replicated settings with a key and a time. A *dismissal* ends a group. A new
-//! group can then have the same id, so facts from before the last dismissal do not count.
+//! Both are stored as facts. After a dismissal, a new group can have the same id, so facts from before the
+//! last dismissal do not count.
 
 use super::{View, group_setting, members};
 use crate::{
@@ -48,9 +48,6 @@ impl Subject {
 }
 
 /// The subject of a group.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn subject(view: View<'_>, group: &GroupKey) -> Result<Option<Subject>> {
     if group.kind != Kind::Group {
         return Ok(None);
@@ -59,9 +56,6 @@ pub fn subject(view: View<'_>, group: &GroupKey) -> Result<Option<Subject>> {
 }
 
 /// The other member, if a group consists of `user` and one other.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn only_other_member(view: View<'_>, group: &GroupKey, user: &UserKey) -> Result<Option<Arc<str>>> {
     let (mut members, has_more) = members(view, group, "", 2)?;
     members.retain(|(id, _)| **id != *user.id());
@@ -84,9 +78,6 @@ pub struct Appearance {
 
 impl Appearance {
     /// Reads the appearance of each group. `user` has to be a member.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub fn read(view: View<'_>, user: &UserKey, groups: &[GroupKey]) -> Result<Vec<Self>> {
         let keys = |group: &GroupKey| {
             [

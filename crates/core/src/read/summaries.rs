@@ -1,10 +1,8 @@
 //! The summaries of a user's conversations. They are brought up to date from the inbox when they are read.
 //!
-//! A [`Summary`] has a conversation's newest message and what the user has read of it. The *inbox* of a user
+//! A [`Summary`] has a conversation's newest message and what the user has read of it. The inbox of a user
 //! has a row for each private message and read mark. The store records the position in the log up to which a
-//! user's summaries include these rows. A *row* is an index entry that points to an item of the log. A *read
-//! mark* has a version vector of the messages that a user has read. In the other user's inbox, its row is a
-//! *receipt*.
+//! user's summaries include these rows. In the other user's inbox, the row of a read mark is a *receipt*.
 //!
 //! So reading summaries can write to the store. Reads run concurrently, and a row can be applied twice.
 
@@ -129,18 +127,12 @@ impl Summaries {
 }
 
 /// The version vector of the messages that a user has read in a conversation.
-///
-/// # Errors
-/// If the store cannot be read or written.
 pub fn marks(view: View<'_>, user: &UserKey, conversation: ConversationId) -> Result<Vector> {
     let summary = Summaries::read(view, user)?.get(view, &[conversation])?.pop().flatten();
     Ok(summary.map_or_default(|summary| summary.read))
 }
 
 /// All conversations in which the user has a message or a read mark, whether they are listed or not.
-///
-/// # Errors
-/// If the store cannot be read or written.
 pub fn all_summaries(view: View<'_>, user: &UserKey) -> Result<Vec<Conversation>> {
     let mut all = Vec::new();
     Summaries::read(view, user)?.for_each(view, |_, summary| all.push(summary.conversation.clone()))?;

@@ -20,9 +20,6 @@ const MAX_ROWS: usize = 4_096;
 /// If a message was accepted at exactly `time`, the page begins next to its id, so that paging by acceptance
 /// times neither skips nor repeats a message. If none is found, the page begins at the ids that contain
 /// `time`.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn direction_at(
     view: View<'_>,
     conversation: ConversationId,

@@ -1,15 +1,14 @@
 //! Unread counts. They are computed for each request, so they cannot drift.
 //!
 //! What a user has read is a version vector, `read`, not a time, because a message can arrive after newer
-//! ones. A *checkpoint* is the time and the version vector at a position of the log. If `read` covers its
-//! messages, all unread ones were stored after it.
+//! ones. If `read` covers the messages of a checkpoint, all unread ones were stored after it.
 //!
-//! Counting scans the *rows* of a conversation, its index entries, from the newest one back to about the time
-//! of such a checkpoint. Rows are sorted by message id, which begins with the sender's time. The scan would
-//! thus miss a *late* message, which was stored long after that time. Such a message is found by its
-//! [second row](crate::store#terms), which is sorted by the time of storage.
+//! Counting scans the rows of a conversation from the newest one back to about the time of such a checkpoint.
+//! Rows are sorted by message id, which begins with the sender's time. The scan would thus miss a *late*
+//! message, which was stored long after that time. Such a message is found by its [second
+//! row](crate::store#terms), which is sorted by the time of storage.
 //!
-//! A message that was sent again has several rows with one id, its *copies*. It counts once.
+//! A message with several copies counts once.
 
 use super::{
     View,
@@ -47,9 +46,6 @@ pub struct Unread {
 }
 
 /// Counts the messages from others that the reader sees and `read` does not cover.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn unread(
     view: View<'_>,
     conversation: ConversationId,
@@ -73,9 +69,6 @@ pub(super) fn count_unread(
 }
 
 /// Whether one of the unread messages that were accepted before `later` is `wanted`.
-///
-/// # Errors
-/// If the store cannot be read, or `wanted` fails.
 pub fn has_unread_before(
     view: View<'_>,
     conversation: ConversationId,

@@ -1,11 +1,9 @@
 //! What the [comparison](crate::agreement) of nodes needs to know of the state machine.
 //!
 //! Nodes compare what they have stored, to find items that one of them lacks although its version vector
-//! covers them. A node has a *gap* if it lacks such an item of a series (sequence of item numbers) that it
-//! still writes itself.
+//! covers them. A node has a *gap* if it lacks such an item of a series that it still writes itself.
 //!
-//! A peer is *linked* while it is connected to this node, and *reports* its version vector over the link.
-//! This node's own vector is `self.sessions.vector`.
+//! Each linked peer reports its version vector. This node's own vector is `self.sessions.vector`.
 
 use crate::{
     log::{Series, Vector},

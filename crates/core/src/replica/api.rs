@@ -1,15 +1,8 @@
 //! The interface of the state machine: the [`Input`]s that its driver passes in, and the [`Effect`]s that the
-//! driver carries out. The *driver* is the code around the state machine that does all I/O.
+//! driver carries out.
 //!
 //! A [`Request`] is the input by which a client or a back end asks for something. It ends with an [`Answer`]
-//! or a refusal. An *entry* is what a session delivers to its device and the device acknowledges, such as a
-//! message. A *cursor* is the version vector of what a device has.
-//!
-//! An *item* is the unit of replication, such as a message. A *fact* is an item that sets a key: of two with
-//! the same key, the later one wins. A *series* is a sequence in which one node numbers its items, and a
-//! version vector holds the highest number of each. An *amendment* changes a message, for example by an edit
-//! or a reaction. A *stream* is a message whose text arrives in *pieces*. The *feature level* is a number
-//! that says which kinds of data a node can read.
+//! or a refusal.
 
 use super::{Found, Frame, NewPiece, Piece, Query};
 use crate::{

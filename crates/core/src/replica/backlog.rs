@@ -1,9 +1,8 @@
 //! What other nodes lack, for operators.
 //!
-//! Each node reports its version vector: the highest number that it has stored of each *series*, a sequence
-//! of *items* (entries of the log) from one node. The newest items are in memory, so those that a node lacks
-//! can be counted. For older ones, this node keeps *samples* of its own vector over time. The first sample
-//! that covers a missing item tells since when the other node has lacked it.
+//! Each node reports its version vector. The newest items are in memory, so those that a node lacks can be
+//! counted. For older ones, this node keeps *samples* of its own vector over time. The first sample that
+//! covers a missing item tells since when the other node has lacked it.
 
 use crate::{
     log::{Body, Item, ItemId, Vector},
@@ -72,9 +71,8 @@ impl Samples {
 
     /// When an item was accepted. Usually that is its timestamp.
     ///
-    /// Facts (replicated settings), memberships and imported items can be backdated, which would make a
-    /// backlog look old. Their time is therefore estimated: it is at least that of the last sample that lacks
-    /// them.
+    /// Facts, memberships and imported items can be backdated, which would make a backlog look old. Their
+    /// time is therefore estimated: it is at least that of the last sample that lacks them.
     pub fn accepted(&self, item: &Item) -> Timestamp {
         if !matches!(item.body, Body::Fact(..) | Body::Membership(_) | Body::Unreadable)
             && !item.is_imported()

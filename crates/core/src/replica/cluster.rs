@@ -1,9 +1,7 @@
 //! The feature level of the cluster, and the nodes that it has forgotten.
 //!
-//! The *feature level* says which sorts of items and frames all nodes understand. A node is *forgotten* when
-//! an operator has removed it from the cluster. It *returns* if it links again and supports the cluster's
-//! level. Both the level and the forgotten nodes are stored as *facts*: replicated settings, of which the
-//! later one with a key wins.
+//! A node is *forgotten* when an operator has removed it from the cluster. It *returns* if it links again and
+//! supports the cluster's level. Both the level and the forgotten nodes are stored as facts.
 //!
 //! Each node announces the level that it supports when it links. Once all known nodes are linked and support
 //! a higher level than the cluster has, a fact records that level. Known nodes are those that have been

@@ -1,10 +1,9 @@
 //! What a stored fact does on this node: a ban ends sessions, a changed attribute is announced in its
 //! chatroom, and so on.
 //!
-//! A *fact* is a setting with a key and a value. Of two facts with the same key, the later one is *valid*.
-//! While the node does not know yet whether a fact ends a user's access, the user is *in doubt* and gets
-//! nothing. Each doubt is labelled with a key. When all are *settled*, the remaining sessions get what they
-//! have missed.
+//! Of two facts with the same key, the later one is *valid*. While the node does not know yet whether a fact
+//! ends a user's access, the user is *in doubt* and gets nothing. Each doubt is labelled with a key. When all
+//! are *settled*, the remaining sessions get what they have missed.
 //!
 //! Facts arrive in any order, and one that is older than the stored fact with its key must have no effect. A
 //! fact of this node that is later than all stored facts takes effect at once, and so do facts whose order
@@ -17,8 +16,6 @@
 //! A node that was cut off can receive a ban after it has been lifted. It then ends only the sessions with
 //! revoked tokens, because all others could have reconnected. The ban and the revocation can
 //! arrive in either order, see [`Replica::check_tokens`].
-//!
-//! A `Fault` is a deliberate bug that only tests switch on.
 
 use crate::{
     log::{Fact, FactKey, GroupKey, GroupSetting, Hint, MemberSetting, Membership, Table},
@@ -37,7 +34,7 @@ const PER_READ: usize = crate::small_in_tests(500, 2);
 pub(super) struct Unconfirmed {
     /// The latest time of all stored facts.
     latest: Timestamp,
-    /// No stored dismissal (end of a group) is later than this time.
+    /// No stored dismissal is later than this time.
     dismissed: Timestamp,
     /// The latest unconfirmed fact for each key.
     facts: BTreeMap<FactKey, Fact>,

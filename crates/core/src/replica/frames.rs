@@ -2,10 +2,6 @@
 //!
 //! The order of variants and fields is part of the wire format.
 //!
-//! An *item* is the unit of replication, such as a message, and a *fact* is an item with a setting, such as a
-//! ban. A *series* is a sequence of items that one node has numbered. A *vector* has the highest number of
-//! each series, and *covers* all items up to these numbers.
-//!
 //! A *stream* carries the items of one node's log to a peer. The peer requests it with `Want`, gets `Log`
 //! frames, and acknowledges them with `Have`. A *streamed message* is unrelated: it is a text that is sent in
 //! pieces while it is being written.

@@ -1,12 +1,11 @@
 //! The state machine of a node.
 //!
-//! [`Replica::handle`] takes one [`Input`] and appends [`Effect`]s to the [`Turn`]. The *driver*, which does
-//! all I/O, passes in the inputs, carries out the effects in order, and calls [`Replica::finish`] after each
-//! batch of inputs. Time is an argument; reads of the store are effects.
+//! [`Replica::handle`] takes one [`Input`] and appends [`Effect`]s to the [`Turn`]. The driver passes in the
+//! inputs, carries out the effects in order, and calls [`Replica::finish`] after each batch of inputs. Time
+//! is an argument; reads of the store are effects.
 //!
-//! An *item* is the unit of replication, such as a message or a *fact*: a setting that all nodes know.
-//! A *session* is the connection of a device. *Stream* has two meanings: in `replication` and its frames, a
-//! flow of items from a peer; in the field `streams`, a message whose text arrives in pieces.
+//! *Stream* has two meanings: in `replication` and its frames, a flow of items from a peer; in the field
+//! `streams`, a message whose text arrives in pieces.
 //!
 //! A message passes through the components in this order:
 //!
@@ -130,8 +129,7 @@ pub struct Replica {
     wall: WallClock,
     /// The hybrid logical clock, which dates new items.
     clock: Clock,
-    /// Whether all other members have confirmed that their clocks follow this node's *future timestamps*:
-    /// those that it has stored while its clock was ahead.
+    /// Whether all other members have confirmed that their clocks follow this node's future timestamps.
     is_followed: bool,
     writer: Writer,
     recent: Recent,

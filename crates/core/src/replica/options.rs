@@ -1,7 +1,4 @@
 //! The settings of a [`Replica`](super::Replica), and what it has to know of the node's past at its start.
-//!
-//! An *item* is the unit of replication, such as a message. A `Vector` is a version vector: it *covers* all
-//! items up to its numbers.
 
 use super::Fault;
 use crate::{
@@ -27,8 +24,8 @@ pub struct Options {
     pub room_rate: u32,
     /// Identifies the store if other nodes use it, too.
     pub store: Option<u64>,
-    /// When the files of the store were created, or zero. If that is after the node's last *epoch* (period of
-    /// unbroken item numbers) began, the files are a copy, such as a backup.
+    /// When the files of the store were created, or zero. If that is after the node's last epoch began, the
+    /// files are a copy, such as a backup.
     pub store_created: Timestamp,
     /// Covers the items that this node has written before, as noted outside the store. If the store lacks
     /// some, the store has returned to an older state.

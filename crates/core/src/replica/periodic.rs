@@ -1,11 +1,10 @@
 //! The work that a timer triggers: repeated writes and reads, checks of links, and the upkeep of chatrooms.
 //!
-//! That upkeep closes idle rooms. It also removes the *attributes* (keys with values) that a user has set in
-//! a room for automatic deletion, once that user has left.
+//! That upkeep closes idle rooms. It also removes the attributes that a user has set in a room for automatic
+//! deletion, once that user has left.
 //!
-//! Attributes and the existence of a room are *facts*: replicated values with a key, of which the one with
-//! the latest timestamp wins. A *turn* is one round of the state machine. `turn.steady` is a monotonic time
-//! for timers, `turn.now` is the wall time, and `self.clock` is the hybrid logical clock that dates facts.
+//! Attributes and the existence of a room are facts. `turn.steady` is a monotonic time for timers, `turn.now`
+//! is the wall time, and `self.clock` is the hybrid logical clock that dates facts.
 
 use super::{Closing, ClosingRoom, Effect, Query, Replica, RoomEventKind, RoomsPage, Turn};
 use crate::{
@@ -111,8 +110,7 @@ impl Replica {
         let count = LEAVERS_PER_CHECK.min(self.leavers.len());
         for Leaver { room, user, left, was_on_lost_node } in self.leavers.drain(..count) {
             if was_on_lost_node {
-                // All nodes notice the loss. Only the user's *owner* acts on it: the one node that `presence`
-                // selects for this user.
+                // All nodes notice the loss. Only the user's owner node acts on it.
                 let owner = self.online.owner(UserId::in_app(room.key.app(), &user));
                 if owner != self.options.node {
                     continue;

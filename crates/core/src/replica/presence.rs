@@ -11,8 +11,8 @@
 //! A session can *watch* users, and is then told when they come online or go offline. A new peer first gets a
 //! complete list of users ([`Listing`]), and then only changes.
 //!
-//! A *turn* is one batch of inputs to the state machine. Timers use its `steady` time, which is monotonic and
-//! local. The times at which sessions began are compared across nodes.
+//! Timers use the `steady` time of the turn, which is monotonic and local. The times at which sessions began
+//! are compared across nodes.
 
 use super::{Effect, Frame, Presence, Problem, RoomChange, SessionId, Turn, rooms::Rooms};
 use crate::{

@@ -1,12 +1,10 @@
 //! Reads that the state machine needs before it can decide. They run on other threads.
 //!
-//! A [`Query`] leaves the state machine as an effect. The driver, which does the I/O of the state machine,
-//! [runs](Query::run) it, and passes the result back as [`Found`].
+//! A [`Query`] leaves the state machine as an effect. The driver [runs](Query::run) it, and passes the result
+//! back as [`Found`].
 //!
-//! An *item* is an entry of the log, and a *fact* is an item with a setting, whose latest value wins. A
-//! `Vector` is a version vector, which stands for a set of items. A device's vector is its *cursor*, and
-//! its *catch-up* sends it what the cursor does not cover. A *stream* replicates items to a peer. It has
-//! nothing to do with a *streamed message*, whose text arrives in pieces.
+//! A *stream* replicates items to a peer. It has nothing to do with a *streamed message*, whose text arrives
+//! in pieces.
 
 mod run;
 
@@ -97,7 +95,7 @@ pub enum Query {
         /// Where to continue.
         after: StreamStart,
     },
-    /// The attributes (keys and values) of a chatroom that a user has set, and that end when the user leaves.
+    /// The attributes of a chatroom that a user has set, and that end when the user leaves.
     OwnAttributes {
         /// The room.
         room: GroupKey,

@@ -2,7 +2,7 @@
 //! of the store.
 //!
 //! Positions in the log are consecutive and every stored item is pushed, so `end` gives the position of each
-//! item. A `Vector` is a version vector: it *covers* a set of items.
+//! item.
 
 use crate::{
     log::{Item, Vector},

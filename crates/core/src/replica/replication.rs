@@ -1,11 +1,6 @@
 //! Requests items from other nodes, reports to them what is on disk here, and decides when this node may
 //! serve users.
 //!
-//! A *series* is a sequence of items that one node, their *author*, has numbered. A *fact* is an item that
-//! holds a setting, such as a ban. An *epoch* is a period in which an author numbers without a break. It has
-//! two series: one for facts, and one for all other items. A `Vector` holds the highest number of each
-//! series, and *covers* the items up to it. A `Turn` collects the effects of one batch of inputs.
-//!
 //! Each node requests a peer's own items when their link comes up. If it lacks an item that another peer has
 //! had for two seconds, it requests the items of this series there as well, until the author's own stream
 //! delivers them again. This covers broken and slow links, dead nodes, lost disks and new nodes.
@@ -15,7 +10,7 @@
 //!
 //! Items leave through a [`Stream`], whose *window* limits the items in flight. Those that arrive are checked
 //! in [`Replication::on_log`], and go to `writer`, which queues them for the store. [`reports`] tells peers
-//! what has been stored. A `Fault` is a bug that a test plants on purpose.
+//! what has been stored.
 //!
 //! Invariant: a peer gets an item only after all facts that were stored before it here, because every stream
 //! contains the facts of all nodes in the order of the log (rule 2 in ARCHITECTURE.md).

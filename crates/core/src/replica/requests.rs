@@ -1,8 +1,5 @@
 //! Serves requests: those of a session in order, and those of the server API as they arrive.
 //!
-//! A *session* is the connection of a device. An *item* is the unit of replication, such as a message. A
-//! `Turn` has the current time, and collects the effects of the state machine, such as replies and reads.
-//!
 //! Most requests are served from memory. Some need a *lookup*, a read of the store,
 //! first, for example the first message to a receiver. Such a request is tried, waits for the read, and is
 //! then tried again with its result. The session's later requests wait until it is answered.

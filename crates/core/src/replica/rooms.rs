@@ -7,9 +7,8 @@
 //! Messages of rooms are stored and replicated like others, but devices do not catch up on them: a device
 //! that enters a room gets the newest ones.
 //!
-//! A room's settings are *facts*: replicated values, of which the latest one for each key counts. So are its
-//! *attributes*, named values that users set. Some attributes are removed once the user who set them is in
-//! the room on no node. For that, the replica passes the leaves from `tick` to `confirm_leave`.
+//! A room's settings are facts. So are its attributes. Some attributes are removed once the user who set them
+//! is in the room on no node. For that, the replica passes the leaves from `tick` to `confirm_leave`.
 //!
 //! Times in this file: `steady` is monotonic, and serves for timers. `at` is a timestamp of the hybrid clock,
 //! which nodes can compare. `now`, here and in `delivery` and `rate`, is the wall time.

@@ -1,10 +1,9 @@
 //! Decides whether a node that has started may serve users. If not, [`Suspension`] has the reason and the
 //! remedy.
 //!
-//! A node has *future timestamps* if its clock was ahead and has been set back. Their *lead* is how far they
-//! are ahead of the time.
+//! The *lead* of future timestamps is how far they are ahead of the time.
 //!
-//! Such a node serves only if all other nodes confirm that they *follow* these timestamps: their own
+//! A node with future timestamps serves only if all other nodes confirm that they *follow* these: their own
 //! timestamps are as far ahead.
 //!
 //! A node that is merely cut off keeps serving, and so does a single node. So does a node whose only peer has

@@ -4,17 +4,14 @@
 //! items as soon as they are stored. A session that does not acknowledge enough goes back to catching up, so
 //! a slow client costs no memory.
 //!
-//! An *item* is one element of the replicated log. An *entry* is what a session delivers and the device
-//! acknowledges: an item, or a *gap*, which says that older messages of a group were left out. The *window*
-//! limits the entries that are not acknowledged yet. The *cursor* is the version vector of what the device
-//! has. A *turn* is one round of the state machine.
+//! The *window* limits the entries that are not acknowledged yet.
 //!
 //! This module opens, resumes and ends sessions. [`live`] delivers new items, and handles the
 //! acknowledgements of clients. Entries leave as [`Effect::Entry`], for the task that holds the client's
 //! connection.
 //!
-//! Delivery waits in two further cases. A session is *held* until its device has named its cursor. A user
-//! is *in doubt* while the node checks a ban or a similar *fact* (a replicated setting), see [`doubts`].
+//! Delivery waits in two further cases. A session is *held* until its device has named its cursor. A user is
+//! *in doubt* while the node checks a ban or a similar fact, see [`doubts`].
 //!
 //! A session whose token may not read the mailbox gets no entries, and its cursor stays where it is.
 //!
@@ -127,8 +124,7 @@ pub(super) struct Sessions {
     pub users: Map<UserId, User>,
     /// The users to whom delivery is paused.
     doubts: BTreeMap<UserId, doubts::Doubt>,
-    /// The latest dismissals (ends of groups), newest first. A session that is opening may have read its
-    /// groups before them.
+    /// The latest dismissals, newest first. A session that is opening may have read its groups before them.
     dismissals: VecDeque<(ConversationId, crate::log::dismissal::Dismissals)>,
     /// Counts the changes that can end the permission of any user to send private messages, such as a new
     /// white list. Users compare it with their own count, and then drop their cached permissions.

@@ -1,5 +1,4 @@
-//! What the driver, which runs the state machine, can ask it for reads, health checks and metrics. Nothing
-//! here changes it.
+//! What the driver can ask the state machine, for reads, health checks and metrics. Nothing here changes it.
 
 use super::Replica;
 use crate::{

@@ -1,7 +1,6 @@
 //! Numbers new items and appends them to the log, one batch at a time.
 //!
-//! An *item* is the unit of replication, such as a message or a read mark. A *fact* is an item with a
-//! setting, such as a ban. A *stream* carries items from a peer to this node.
+//! A *stream* carries items from a peer to this node.
 //!
 //! While the disk writes a batch, new items collect for the next one. A batch begins with the items of this
 //! node, followed by a limited number from each peer, so that a peer's backlog does not delay this node's
@@ -15,9 +14,7 @@
 //! nodes share may have to wait before it writes, so new items are *offered* to it as an extension of the
 //! current batch.
 //!
-//! Items are numbered in *series*. Each *epoch* of a node has two of them, one for facts and one for all
-//! other items. A node begins a new epoch if its disk may have lost items, see [`epochs`]. A *vector* has the
-//! highest number of each series, and *covers* all items up to these numbers. Numbers only grow, but they
+//! A node begins a new epoch if its disk may have lost items, see [`epochs`]. Numbers only grow, but they
 //! skip: after a start, they continue from the time in microseconds.
 //!
 //! Invariants: one batch is written at a time; the items of a series are appended in the order of their
@@ -110,7 +107,7 @@ pub(super) struct Writer {
     progress: Progress,
 }
 
-/// Whether this node has caught up with a *complete* node: one that has itself caught up with the cluster.
+/// Whether this node has caught up with a node that is itself complete.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Progress {
     /// Not yet.

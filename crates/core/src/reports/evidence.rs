@@ -2,7 +2,7 @@
 //! of the message, but not an erasure of its sender's data, or retention.
 //!
 //! A further report copies the message again, and merges the edits of the earlier copy. In the log, an edit
-//! is an *amendment*: a separate item that changes a message.
+//! is an amendment.
 
 use crate::{
     log::{Amend, Item},

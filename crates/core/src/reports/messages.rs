@@ -4,9 +4,8 @@
 //! The copy survives a recall of the message. It ends with its case, when the data of the message's sender is
 //! erased, and when retention deletes the message.
 //!
-//! Both are *records*: replicated values with a name, which belong to the app. The copy's name is the id of
-//! the case. A report's name is that id, `/`, and a hash of the reporter. Records are written one at a time,
-//! so a node can have a copy without a report.
+//! Both are records of the app. The copy's name is the id of the case. A report's name is that id, `/`, and a
+//! hash of the reporter. Records are written one at a time, so a node can have a copy without a report.
 
 use super::{EVENT, Evidence, Filed, Report, case_of, current_reports, report_name};
 use crate::{
@@ -75,9 +74,6 @@ pub fn file(
 }
 
 /// The case with this id, unless it has ended.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn case(view: View<'_>, app: &str, id: &str, now: Timestamp) -> Result<Option<Case>> {
     let owner = UserKey::of_app(app);
     let Some(evidence) = records::get::<Evidence>(view, Table::REPORTS, &owner, id)? else { return Ok(None) };
@@ -96,9 +92,6 @@ pub(super) fn is_void(view: View<'_>, app: &str, id: &str) -> Result<bool> {
 }
 
 /// The report with this name and its message, unless they have ended.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn find(view: View<'_>, app: &str, name: &str) -> Result<Option<(Report, Evidence)>> {
     let owner = UserKey::of_app(app);
     let report = records::get::<Report>(view, Table::REPORTS, &owner, name)?;

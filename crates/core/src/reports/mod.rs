@@ -3,9 +3,8 @@
 //! A client can lie, so a report keeps the node's own copy of what it is about. All reports of one message or
 //! one person form a *case*, which lasts until it is closed or expires.
 //!
-//! Cases are stored as *records*: replicated *facts* (settings with a key) that are sorted by name. All
-//! records of an app's cases have the app as their owner. They are written one at a time, so a node can have
-//! the copy before it has the report. An *erasure* deletes what a user has written.
+//! Cases are stored as records, which are sorted by name. All records of an app's cases have the app as their
+//! owner. They are written one at a time, so a node can have the copy before it has the report.
 //!
 //! | name of the record in [`Table::REPORTS`] | value | an erasure of this user removes it |
 //! | --- | --- | --- |
@@ -133,9 +132,6 @@ fn current_reports(view: View<'_>, app: &str, case: &str, now: Timestamp) -> Res
 }
 
 /// The reports of messages that a user has made and that are still stored, each with its message.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn made_by(view: View<'_>, user: &UserKey) -> Result<Vec<(Report, Evidence)>> {
     let mut made = Vec::new();
     let mut after: Option<Next> = None;
@@ -184,9 +180,6 @@ impl Next {
 }
 
 /// The case that follows the one with the app and id `after`. With `app`, only the cases of that app count.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn next(
     view: View<'_>,
     app: Option<&str>,
@@ -206,9 +199,6 @@ pub fn next(
 }
 
 /// The keys of all records of a case.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn keys(view: View<'_>, app: &str, id: &str) -> Result<Vec<FactKey>> {
     let reports = records::facts(view, Table::REPORTS, &UserKey::of_app(app), &format!("{id}{SEPARATOR}"))?;
     let mut keys: Vec<_> = reports.iter().map(|(name, _)| key(app, name)).collect();

@@ -8,8 +8,8 @@
 //! All reports of one person form a *case*. A reporter is *charged* the bytes of a report, which count
 //! against the reporter's daily limit.
 //!
-//! A report writes three *records*, which are named, replicated values of the app: the list of the reporter's
-//! open cases, the copy, and the report itself.
+//! A report writes three records of the app: the list of the reporter's open cases, the copy, and the report
+//! itself.
 
 use super::{Filed, Report, SEPARATOR, case_of, current_reports, report_name};
 use crate::{
@@ -238,9 +238,6 @@ fn open_cases(view: View<'_>, by: &UserKey, now: Timestamp) -> Result<Vec<String
 }
 
 /// The report with this name, unless it was closed, or its reporter or its person was erased.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn find(view: View<'_>, app: &str, name: &str) -> Result<Option<PersonReport>> {
     let owner = UserKey::of_app(app);
     let report = records::get::<Report>(view, Table::REPORTS, &owner, name)?;
@@ -256,9 +253,6 @@ pub fn find(view: View<'_>, app: &str, name: &str) -> Result<Option<PersonReport
 }
 
 /// The case with this id, if it is open and concerns a person.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn case(view: View<'_>, app: &str, id: &str, now: Timestamp) -> Result<Option<PersonCase>> {
     if !id.starts_with(PREFIX) {
         return Ok(None);
@@ -275,9 +269,6 @@ pub fn case(view: View<'_>, app: &str, id: &str, now: Timestamp) -> Result<Optio
 }
 
 /// The reports of people that a user has made and that are still stored.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn made_by(view: View<'_>, user: &UserKey) -> Result<Vec<PersonReport>> {
     // The reporter's list is not enough: it lacks old reports whose cases other users keep open.
     let owner = UserKey::of_app(user.app());

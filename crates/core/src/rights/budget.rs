@@ -1,6 +1,6 @@
-//! Counts what a user, or the guests at an IP address, have used of a [`Policy`]'s limits. *Guests* are users
-//! whose ids anybody can get, so they share limits. A *stranger* is somebody whom the user contacts for the
-//! first time.
+//! Counts what a user, or the guests at an IP address, have used of a [`Policy`]'s limits. Guests share
+//! limits, because anybody can get their ids. A *stranger* is somebody whom the user contacts for the first
+//! time.
 //!
 //! Each node counts for itself and in memory. All times are monotonic.
 

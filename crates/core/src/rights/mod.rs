@@ -2,15 +2,13 @@
 //!
 //! Each request of a client, and each route that takes a token, needs some [actions](Action).
 //! [`Rights::check`] decides on one of them. A session may do what both policy and scope allow. A scope adds
-//! only three things: moderation, *restricted* chatrooms (which admit only tokens that name them), and a
-//! bot's exemptions from the policy. A token without a scope is limited by the policy alone, but cannot
-//! moderate.
+//! only three things: moderation, *restricted* chatrooms, and a bot's exemptions from the policy. A token
+//! without a scope is limited by the policy alone, but cannot moderate.
 //!
-//! Policy and scope do not apply to the *back end*, the application's own server.
+//! Policy and scope do not apply to the back end.
 //!
-//! A session reads the user's *mailbox*, which is all conversations except chatrooms, either completely or not
-//! at all. A filter would move the device's cursor past the hidden messages, and the device would never get
-//! them, even with a wider token.
+//! A session reads the user's *mailbox* either completely or not at all. A filter would move the device's
+//! cursor past the hidden messages, and the device would never get them, even with a wider token.
 
 mod budget;
 mod policy;

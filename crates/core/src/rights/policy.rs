@@ -110,7 +110,7 @@ impl Rule {
 const MIB: u64 = 1 << 20;
 /// `daily_writes` under the preset `trusted`: about three million short messages.
 const TRUSTED_DAILY_WRITES: u64 = 1_024 * MIB;
-/// The guests at one IP address share the limits of so many users. A *guest* has an id that anybody can get.
+/// The guests at one IP address share the limits of so many users.
 const USERS_PER_ADDRESS: u64 = 5;
 
 /// The rules of an app. The default has none. A limit of `None` does not apply.

@@ -10,9 +10,8 @@ use serde::Serialize;
 use serde_json::{Map, Value};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Stands for all chatrooms that the scope does not name. It does not open *restricted* rooms, which admit
-/// only tokens that name them. The code that serves clients checks this, because only the store knows which
-/// rooms are restricted.
+/// Stands for all chatrooms that the scope does not name. It does not open *restricted* rooms. The code that
+/// serves clients checks this, because only the store knows which rooms are restricted.
 const ANY_ROOM: &str = "*";
 const KEYS: &str = "all, private, groups, rooms, contacts, profile, uploads, push, calls, bot and guest";
 /// Characters of a key that an error quotes.

@@ -1,9 +1,9 @@
 //! Deletes the amendments of a message when the message expires, although they are younger.
 //!
-//! An *amendment* is a separate item that changes a message. This module handles those that all users see:
-//! edits, reactions and changes of the expansion. A deletion for one user is an amendment too, but expires by
-//! its own age. The rows (index entries) of amendments are stored under the id of their message, but in a
-//! separate conversation, their *home*, whose id is derived from that of the message's conversation.
+//! This module handles the amendments that all users see: edits, reactions and changes of the expansion. A
+//! deletion for one user is an amendment too, but expires by its own age. The rows of amendments are stored
+//! under the id of their message, but in a separate conversation, their *home*, whose id is derived from that
+//! of the message's conversation.
 //!
 //! Invariant: a message and its amendments are deleted in one commit. Otherwise, readers would see a text
 //! that an edit has replaced, or a crash would leave amendments that nothing finds.
@@ -18,8 +18,8 @@ use std::{
     ops::RangeInclusive,
 };
 
-/// The feature level (version of the data that all nodes can read) that this module needs. Older nodes keep
-/// amendments for longer, and their [comparison](crate::agreement) would take the deletion for a loss.
+/// The feature level that this module needs. Older nodes keep amendments for longer, and their
+/// [comparison](crate::agreement) would take the deletion for a loss.
 const LEVEL: u32 = 6;
 /// The size in bytes after which a page of the log ends, and a commit is written.
 const MAX_BYTES: usize = 4 << 20;
@@ -27,9 +27,6 @@ const MAX_BYTES: usize = 4 << 20;
 type MessageKey = (ConversationId, MessageId);
 
 /// Does what [`Store::trim`] does, and also deletes the amendments of the messages that it deletes.
-///
-/// # Errors
-/// If the store fails.
 pub fn trim_with_amendments(store: &dyn Store, before: Timestamp, limit: usize) -> Result<bool> {
     // These are the positions that `Store::trim` deletes next: it goes only as far as a checkpoint.
     let trimmed = store.state()?.trimmed;
@@ -45,8 +42,7 @@ pub fn trim_with_amendments(store: &dyn Store, before: Timestamp, limit: usize) 
     store.trim(before, page.len().max(1))
 }
 
-/// Replaces those of the `expired` messages that have amendments, and these amendments, with *placeholders*:
-/// items that keep only their ids.
+/// Replaces those of the `expired` messages that have amendments, and these amendments, with placeholders.
 pub(super) fn expire_amended(store: &dyn Store, expired: &[Stored], before: Timestamp) -> Result<()> {
     let mut messages: BTreeMap<MessageKey, Vec<Stored>> = BTreeMap::new();
     for (seq, item) in expired.iter().filter(|(_, item)| item.message().is_some()) {
@@ -134,8 +130,8 @@ fn oldest_rows(
 
 /// Whether the cluster has reached [`LEVEL`].
 fn has_level(store: &dyn Store) -> Result<bool> {
-    // Each level that was reached has a fact (a replicated setting). This reads the first fact after the key
-    // of `LEVEL - 1`, in the order of keys.
+    // Each level that was reached has a fact. This reads the first fact after the key of `LEVEL - 1`, in the
+    // order of keys.
     let next = store.facts(&FactKey::Level(LEVEL - 1), 1)?;
     Ok(matches!(next[..], [(FactKey::Level(LEVEL..), _)]))
 }

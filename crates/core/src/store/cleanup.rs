@@ -1,11 +1,8 @@
 //! Deletes single items: those that have expired although they were stored recently, and facts that later
 //! ones have superseded. [`Store::trim`] deletes the beginning of the log.
 //!
-//! An *item* is one element of the log. One node *accepts* it and gives it its time. Other nodes may *store*
-//! it much later. A *fact* is an item that sets a key, and a *removal* is a fact without a value.
-//! [Notes](Note) are the store's own bookmarks: each maps a key to a number, usually a position in the log.
-//! A *checkpoint* has the version vector and the time at a position. Only some positions have one, and
-//! `Store::checkpoint` returns the newest at or before a position.
+//! An item has the time at which its author accepted it. Other nodes may store it much later.
+//! `Store::checkpoint` returns the newest checkpoint at or before a position.
 //!
 //! There are three independent jobs: [`expire`] for items other than facts, [`compact`] for superseded facts,
 //! and [`forget_removals`].
@@ -38,9 +35,6 @@ const POSITIONS_PER_FACT: Seq = 16;
 ///
 /// Each item is replaced with a [placeholder](super::index::is_placeholder), because nodes that share the
 /// store read the log without gaps.
-///
-/// # Errors
-/// If the store fails.
 pub fn expire(store: &dyn Store, before: Timestamp, upto: Seq, limit: usize) -> Result<bool> {
     // Each run of items that were stored late has a note. Its key has the time at which the newest of them
     // was accepted, by which the notes are sorted, and the position of the first item. Its value is the
@@ -105,9 +99,6 @@ impl Expiry {
 }
 
 /// The latest time up to which [`expire`] has deleted items.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn expired_before(store: &dyn Store) -> Result<Timestamp> {
     Ok(Timestamp(store.notes_of(&[Note::expired()])?.pop().flatten().unwrap_or_default()))
 }
@@ -118,9 +109,6 @@ pub fn expired_before(store: &dyn Store) -> Result<Timestamp> {
 /// A step deletes those of its facts that are superseded already. Each of the others gets a note with its
 /// position. When a later step reads a newer fact with the same key, it finds the old one by that note, and
 /// deletes it.
-///
-/// # Errors
-/// If the store fails.
 pub fn compact(store: &dyn Store, before: Timestamp, limit: usize) -> Result<bool> {
     let after = store.notes_of(&[Note::compacted()])?.pop().flatten().unwrap_or(0);
     let end = last_checkpoint(store, before)?;
@@ -239,9 +227,6 @@ fn is_forgettable_removal(item: &Item) -> bool {
 ///
 /// * `everywhere`: all nodes have stored these items, and this store has all that they had written by then.
 ///   No earlier value can arrive.
-///
-/// # Errors
-/// If the store fails.
 pub fn forget_removals(store: &dyn Store, everywhere: &Vector, limit: usize) -> Result<()> {
     // Facts are sorted by key. Each of these keys lies just before one range of forgettable facts.
     let attributes = FactKey::Attribute(GroupKey::new(Kind::Chatroom, UserKey::before_all("")), "".into());

@@ -12,9 +12,6 @@ const BYTES: usize = 8 << 20;
 ///
 /// * `now`: the time.
 /// * `progress`: gets the number of items that have been read.
-///
-/// # Errors
-/// If a store fails.
 pub fn copy(from: &dyn Store, to: &dyn Store, now: Timestamp, mut progress: impl FnMut(u64)) -> Result<()> {
     let end = from.state()?;
     let mut after = 0;

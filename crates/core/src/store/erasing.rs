@@ -3,14 +3,13 @@
 //! ([`Erasing::sweep`]) then removes those that are stored. The wrapper also hides what has expired while
 //! the node was stopped, until retention has deleted it.
 //!
-//! An *item* is an entry of the log, such as a message or a *fact* (a replicated setting with a key). An
-//! *erasure* is a fact that removes what a user has written up to its time. All erasures are kept in memory.
-//! To *mask* an erased item is to replace it with a *placeholder*, which keeps only its id, or to remove the
-//! value of a fact. Appends and scans of the log mask erased items. `items` returns `None` for them instead,
-//! unless they are facts, and is the only read that hides expired items.
+//! An erasure covers what a user has written up to its time. All erasures are kept in memory. To *mask* an
+//! erased item is to replace it with a placeholder, or to remove the value of a fact. Appends and scans of
+//! the log mask erased items. `items` returns `None` for them instead, unless they are facts, and is the only
+//! read that hides expired items.
 //!
 //! For a complete sweep, call `unswept`, then `sweep` up to the end of the log, and then `swept`. That writes
-//! a *note* (an entry of the store's own bookkeeping) for each erasure that `unswept` has returned.
+//! a note for each erasure that `unswept` has returned.
 
 use super::{
     Appended, Batch, Change, Checkpoint, GroupOf, HistoryRow, Indexer, Memberships, Note, Result, Row,
@@ -96,9 +95,6 @@ fn swept_note(&(user, at): &UserErasure) -> Note {
 
 impl Erasing {
     /// Reads the erasures of a store.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub fn new(store: Arc<dyn Store>) -> Result<Self> {
         let mut erased = map();
         let mut after = FactKey::Record(Table::ERASURES, UserKey::of_cluster(), "".into());
@@ -175,9 +171,6 @@ impl Erasing {
     }
 
     /// The erasures that no complete sweep has followed that is as thorough as `scan`.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub fn unswept(&self, scan: Scan) -> Result<Vec<UserErasure>> {
         let is_enough = |done: Seq| done >= scan as Seq;
         let all: Vec<_> = self.erased().iter().map(|(user, at)| (*user, *at)).collect();
@@ -210,9 +203,6 @@ impl Erasing {
     /// placeholders. Erased facts are left to the caller, see [`Swept::facts`]. The last step ends at `upto`.
     ///
     /// * `user`: the step reads only the items in this user's lists. `None`: all items.
-    ///
-    /// # Errors
-    /// If the store fails.
     pub fn sweep(&self, user: Option<UserId>, after: Seq, upto: Seq) -> Result<Swept> {
         let (page, end) = if let Some(user) = user {
             let page = of_user::items_of(&*self.store, user, after, upto)?;
@@ -277,9 +267,6 @@ impl Erasing {
     }
 
     /// Records that the sweeps of these erasures have reached the end of the log.
-    ///
-    /// # Errors
-    /// If the store fails.
     pub fn swept(&self, scan: Scan, erasures: &[UserErasure]) -> Result<()> {
         let done: Vec<_> =
             erasures.iter().map(|erasure| Change::Note(swept_note(erasure), Some(scan as Seq))).collect();

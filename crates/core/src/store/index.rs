@@ -1,18 +1,15 @@
 //! Determines which rows a batch of items adds, changes and removes. All stores use this.
 //!
-//! An *item* is an entry of the log, at the position `seq`. A *row* is an index entry that describes an item.
 //! [`Indexer::plan`] turns a batch into a list of [`Change`]s. A private message, for example, becomes an
 //! item in the log, a row in the history of its conversation, and a row in each of the two inboxes. The store
 //! then writes all changes in one commit.
 //!
-//! The history is sorted by message id, which begins with the sender's time. A recall, an *amendment* that a
-//! whole group sees (such as an edit), or a message that is stored *late* therefore gets a *second row*,
-//! sorted by the time of storage. That time is the time of the newest *checkpoint* before the item: a time
-//! and a version vector, saved every few thousand items. To delete an item's rows, one thus needs the same
-//! checkpoint again.
+//! The history is sorted by message id, which begins with the sender's time. A recall, an amendment that a
+//! whole group sees, or a late message therefore gets a second row, sorted by the time of storage. That is
+//! the time of the newest checkpoint before the item. Checkpoints are saved every few thousand items. To
+//! delete an item's rows, one thus needs the same checkpoint again.
 //!
-//! A message whose content a recall has removed is *blank*. A *placeholder* keeps only the id of an item.
-//! A *note* is an entry of the store's own bookkeeping. See also the [terms](super#terms) of the store.
+//! See also the [terms](super#terms) of the store.
 //!
 //! Invariants: an item that the log already covers changes nothing; a message is stored without its content
 //! if its recall came first.
@@ -131,9 +128,6 @@ impl Default for Indexer {
 
 impl Indexer {
     /// Determines what `batch` changes in a log that ends at `state`.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub fn plan(&self, state: &State, batch: &Batch, tables: &dyn Lookup) -> Result<Plan> {
         let mut state = state.clone();
         let mut planner = Planner::new(tables, batch.items.iter());
@@ -173,9 +167,6 @@ impl Indexer {
 
     /// Determines the rows of items that are in the log, but were stored by a version that could not read
     /// them. Each comes with the newest checkpoint before it. Indexing an item twice does no harm.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub fn plan_again(&self, items: &[(Stored, Checkpoint)], tables: &dyn Lookup) -> Result<Vec<Change>> {
         let mut planner = Planner::new(tables, items.iter().map(|((_, item), _)| item));
         for ((seq, item), checkpoint) in items {

@@ -3,10 +3,8 @@
 //! Several handles can [share](MemoryStore::share) the tables, as several nodes share a database. Each handle
 //! remembers how much of the log it has seen.
 //!
-//! The *log* has the items (messages, settings and so on) at consecutive positions, `Seq`, from 1 on. The
-//! other tables are mostly indexes of it. A *fact* is an item that sets a key. A *checkpoint* has the version
-//! vector and the time at a position; only some positions have one. A *commit* tells other nodes what an
-//! `append` has written. The trait `Store` documents each method.
+//! The log has the items at consecutive positions, `Seq`, from 1 on. The other tables are mostly indexes of
+//! it. A *commit* tells other nodes what an `append` has written. The trait `Store` documents each method.
 
 mod tables;
 

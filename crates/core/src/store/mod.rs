@@ -22,11 +22,9 @@
 //!
 //! # Terms
 //!
-//! * An *item* is a message, something that happens to a message, or a *fact*: a setting with a key, of which
-//!   the latest one counts. Its position in this log is its `seq`.
-//! * Each node numbers the items that it creates in ascending order, in *series*, and they are appended in
-//!   that order. So the highest number of each series, the *version vector*, tells which items a log has got:
-//!   it *covers* them.
+//! * The position of an item in this log is its `seq`.
+//! * The items of each series are appended in the order of their numbers. So a version vector tells which
+//!   items a log has.
 //! * A *row* describes an item, so that most reads need not load it.
 //! * The history is sorted by message id, and thus by the sender's time. A recall, an amendment that a whole
 //!   group sees (such as an edit) or a *late* message is stored long after that time. It gets a *second row*,

@@ -3,9 +3,7 @@
 //! A note maps a key to a number, which is usually a position in the log. A `Note` is only the key. The
 //! comment of each constructor says what the value is, or what the existence of the note means.
 //!
-//! An *item* is an entry of the log. It is *accepted* once, by the node at which it arises, and may
-//! be *stored* here much later. A *fact* is an item that sets a key. A *recall* removes the content of a
-//! message, and an *erasure* all that a user has written. *Retention* deletes old messages.
+//! An item is *accepted* once, by its author, and may be *stored* here much later.
 
 use super::{Result, Seq, Store};
 use crate::{
@@ -38,9 +36,6 @@ pub struct Note(pub Vec<u8>);
 
 impl Note {
     /// Reads a note whose value is a time. Zero if the store lacks it.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub fn time(self, store: &dyn Store) -> Result<Timestamp> {
         Ok(Timestamp(store.notes_of(&[self])?.pop().flatten().unwrap_or_default()))
     }

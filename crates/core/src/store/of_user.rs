@@ -1,11 +1,9 @@
 //! Finds the items of one user without reading those of the others. Exports and erasures use this.
 //!
-//! An *item* is an entry of the log, such as a message. Two lists name a user's items: the inbox, and
-//! the *authored list*, which has what the user has written elsewhere.
+//! Two lists name a user's items: the inbox and the authored list.
 //!
 //! Versions up to 0.5 write no authored lists. [`list_authored`] adds the missing rows, and keeps its
-//! progress in a *note*, an entry of the store's own bookkeeping. Until it has finished, callers have to read
-//! the whole log instead.
+//! progress in a note. Until it has finished, callers have to read the whole log instead.
 
 use super::{Change, Note, Result, Seq, Space, Store, StoreError, Stored, index::authored};
 use crate::model::UserId;
@@ -27,9 +25,6 @@ pub struct UserPage {
 
 /// The next items after the position `after` that a user has written, or that are in the user's inbox. The
 /// last page ends at `upto`. The lists have to be [complete](has_complete_lists).
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn items_of(store: &dyn Store, user: UserId, after: Seq, upto: Seq) -> Result<UserPage> {
     let mut seqs = Vec::new();
     for list in [user, user.authored()] {
@@ -50,9 +45,6 @@ fn listed(store: &dyn Store) -> Result<Seq> {
 }
 
 /// Whether [`items_of`] finds all items.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn has_complete_lists(store: &dyn Store) -> Result<bool> {
     Ok(listed(store)? == Seq::MAX)
 }

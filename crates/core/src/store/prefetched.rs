@@ -1,8 +1,7 @@
 //! A wrapper around a store that fetches data in batches, to reduce the number of round trips to PostgreSQL.
 //!
-//! It keeps *items*, the entries of the log, by their position (`Seq`), and the newest *rows* of
-//! conversations. A row is an entry of a conversation's history, which is sorted by message id. A read with
-//! `upto` sees the log only up to that position.
+//! It keeps items by their position, and the newest rows of conversations. Rows are sorted by message id. A
+//! read with `upto` sees the log only up to that position.
 
 use super::{
     Appended, Batch, Change, Checkpoint, GroupOf, HistoryRow, Memberships, Note, Result, Row, ScanOrder, Seq,

@@ -1,8 +1,7 @@
 //! The rows of `history`, `inbox` and `summaries`.
 //!
 //! `history` lists the messages of each conversation, and `inbox` the private messages and read marks of each
-//! user. An *item* is an entry of the log, such as a message, a recall, or an amendment (an edit, a reaction
-//! and the like).
+//! user.
 //!
 //! `history` is sorted by message id, which begins with the time of sending. A recall, an amendment that a
 //! whole group sees, or a *late* message is stored long after that time, so readers of the newest rows would
@@ -90,6 +89,5 @@ pub struct Newest {
 pub type SummaryChange = (ConversationId, Option<Summary>);
 
 /// A row of `history` and the id by which it is sorted: the message id. For second rows, the time in this id
-/// is replaced with that of the newest checkpoint (a position in the log with its time), which stands for the
-/// time of storage.
+/// is replaced with that of the newest checkpoint, which stands for the time of storage.
 pub type HistoryRow = (MessageId, Row);

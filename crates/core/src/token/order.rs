@@ -65,9 +65,6 @@ pub struct Order {
 
 impl Order {
     /// Reads the last token and the revocation of a user.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub fn read(view: View<'_>, user: &UserKey) -> Result<Self> {
         let last = records::get(view, Table::LAST_TOKENS, user, "")?;
         let revocation = view.store.fact(&FactKey::TokensBefore(user.clone()))?;

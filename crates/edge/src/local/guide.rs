@@ -237,8 +237,7 @@ async fn chat(hub: &Hub, guide: &UserKey) -> anyhow::Result<()> {
     };
     hub.open(open, Arc::new(GuidePort(sender))).await?;
 
-    // A message waits for the next cursor (the summary of what the session has received), because its read
-    // mark needs a cursor that covers the message.
+    // A message waits for the next cursor, because its read mark needs a cursor that covers the message.
     let mut waiting = Vec::new();
     let mut tips = TipsGiven::new();
     while let Some(event) = events.recv().await {

@@ -1,4 +1,4 @@
-//! The edges of the other nodes. An *edge* is the part of a node that serves clients.
+//! The edges of the other nodes.
 //!
 //! Every second, each node reports its state to the others: clients get a list of nodes, and operators see
 //! all of them. Polling clients may send their requests to any node, which forwards them to the node with

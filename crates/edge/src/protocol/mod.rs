@@ -35,8 +35,7 @@ pub struct Hello {
     /// The last cursor that the device has stored, which says what it has received. `None` if it has no valid
     /// one.
     pub cursor: Option<Vector>,
-    /// Maximum number of entries (messages, recalls and the like) that the client has not acknowledged.
-    /// `None`: `limits.window`.
+    /// Maximum number of entries that the client has not acknowledged. `None`: `limits.window`.
     pub window: Option<u32>,
     /// Whether the client has requested delivery receipts.
     pub delivered: bool,

@@ -1,7 +1,4 @@
 //! What the server sends to a client.
-//!
-//! An *entry* is what a device receives in order and acknowledges, such as a message or a recall. A *cursor*
-//! says which entries a device has, so that it can continue there in its next session.
 
 use super::errors::ClientError;
 use hongyan_core::{

@@ -1,8 +1,5 @@
 //! Checks the amendments and the pieces of streamed messages that clients send.
 //!
-//! An *amendment* changes a message after it was sent, such as an edit or a reaction. A *piece* appends text
-//! to a message that is still being written.
-//!
 //! The asynchronous functions run as the task of the request with the number `r`. They return no response,
 //! because they pass the request to the state machine, which answers it.
 

@@ -17,9 +17,9 @@ use hongyan_core::calls::Step;
 pub(super) const MAX_NAME_MATCHES: usize = 20;
 /// Bytes that an item without content needs on disk, approximately.
 pub(super) const ITEM_OVERHEAD_BYTES: usize = 200;
-/// How many times a status message (one that is not stored) to a group or chatroom counts towards
-/// `limits.bytes_per_second`. No moderator sees such a message, and no chatroom's rate limits it, so one
-/// sender could otherwise saturate the connections of all members.
+/// How many times a status message to a group or chatroom counts towards `limits.bytes_per_second`. No
+/// moderator sees such a message, and no chatroom's rate limits it, so one sender could otherwise saturate
+/// the connections of all members.
 const STATUS_WEIGHT: usize = 32;
 /// This many listed receivers of a message cost as much as one item.
 const RECEIVERS_PER_ITEM: usize = 8;

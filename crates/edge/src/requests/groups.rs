@@ -1,8 +1,4 @@
 //! Requests about groups and discussions.
-//!
-//! Users create and manage a *discussion* themselves, and its members get a *notice* of each change, as a
-//! message. The members of a *group* are managed by the application's back end, and a *hosted* group also has
-//! an owner, so that its members can manage it too (see `contacts::hosted`).
 
 use super::{contacts::hosted, reads::not_member, strangers, texts};
 use crate::{
@@ -345,8 +341,7 @@ async fn check_joinable(session: &Session, key: &GroupKey) -> Result<()> {
     let read =
         session.hub.read(move |view| Ok((read::group_exists(view, &group)?, read::subject(view, &group)?)));
     let (exists, subject) = read.await?;
-    // A *subject* says what the group is about. The back end sets it, and chooses the members of such a
-    // group.
+    // The back end sets the subject, and chooses the members of such a group.
     if subject.is_some() {
         return Err(managed_by_application());
     }
@@ -477,9 +472,6 @@ pub(crate) async fn readers(session: Arc<Session>, group: Conversation, id: Mess
 }
 
 /// For each of these messages of a group: who has read it, or why the user may not know that.
-///
-/// # Errors
-/// If the store cannot be read.
 pub async fn readers_of(
     session: &Session,
     group: &Conversation,

@@ -81,9 +81,8 @@ pub fn process(session: &Arc<Session>, bytes: usize, frames: Vec<Decoded>) -> Ve
 /// that the session has to end.
 fn charge(session: &Session, frame: &mut Decoded) -> Option<Result<(), ClientError>> {
     if let Ok(ClientFrame::Ack(count)) = frame {
-        // An ack counts the entries (messages and the like) that the client has processed. It is capped at
-        // the number that was sent: a client that acknowledged in advance would make the server queue entries
-        // without limit.
+        // An ack counts the entries that the client has processed. It is capped at the number that was sent:
+        // a client that acknowledged in advance would make the server queue entries without limit.
         *count = session.entries_sent().min(*count);
         // An ack of new entries is exempt from the rate limit, because the client does not control how many
         // entries it receives.

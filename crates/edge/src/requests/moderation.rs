@@ -1,8 +1,7 @@
 //! The requests of moderators: they delete messages and reactions, mute and ban users, and set the slow mode.
 //!
-//! In a chatroom, the *scope* of a token (its list of rights) makes a user a moderator. In a *hosted* group,
-//! which has an owner and managers, the user's role does. The requests use the same actions of the hub as the
-//! server API.
+//! In a chatroom, the scope of a token makes a user a moderator. In a hosted group, the user's role does. The
+//! requests use the same actions of the hub as the server API.
 
 use super::{contacts::Asker, reads::PAGE_BYTES, rooms};
 use crate::{

@@ -1,7 +1,7 @@
 //! Answers what the user may do in a conversation now, why not, and until when.
 //!
 //! A [`Restriction`] is a reason why the user cannot write, with the time at which it ends.
-//! [`Timestamp::MAX`] means that it has no end. The *scope* of a token lists what its session may do.
+//! [`Timestamp::MAX`] means that it has no end.
 
 use super::{cost::ITEM_OVERHEAD_BYTES, rooms, strangers};
 use crate::{

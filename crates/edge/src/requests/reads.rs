@@ -122,9 +122,6 @@ pub(crate) async fn history(
 }
 
 /// A page of a conversation's history, as `user` sees it. `None` if the user may not read it.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn history_page(
     view: View<'_>,
     user: &UserKey,

@@ -1,10 +1,10 @@
 //! Which [actions](Action) each request needs, and what it uses of a policy's limits. Both client protocols
 //! pass here.
 //!
-//! The [`Rights`] of a session come from the *scope* of its token and the *policy* of its app. [`allows`]
-//! names every request, so a new one has to say what it needs. Rules that depend on the store are checked
-//! later: those about other people in `strangers`, those about chatrooms in `rooms`, and those about the age
-//! and sender of a message in the state machine.
+//! The [`Rights`] of a session come from the scope of its token and the policy of its app. [`allows`] names
+//! every request, so a new one has to say what it needs. Rules that depend on the store are checked later:
+//! those about other people in `strangers`, those about chatrooms in `rooms`, and those about the age and
+//! sender of a message in the state machine.
 
 use crate::{
     protocol::{

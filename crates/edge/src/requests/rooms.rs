@@ -1,7 +1,7 @@
 //! Requests about chatrooms.
 //!
-//! A session *enters* a room, and then gets its messages. A *restricted* room lets a session enter only if
-//! its token names it. *Attributes* are keys and values that members set on a room.
+//! A session *enters* a room, and then gets its messages. A restricted room lets a session enter only if its
+//! token names it.
 
 pub use hongyan_core::attributes::{MAX_ATTRIBUTES, MAX_KEY, MAX_VALUE};
 

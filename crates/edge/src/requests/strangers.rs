@@ -4,8 +4,8 @@
 //! A *stranger* is a user with whom the user has neither a friendship nor a private conversation. Contacting
 //! one counts as a new chat. Looking one up, or typing in the chat, counts against a separate, higher limit.
 //!
-//! A *policy* is an app's set of rules for its clients. A session remembers its *partners*, whom it has
-//! contacted already, and the users who were *introduced* to it, whose names it may look up.
+//! A session remembers its *partners*, whom it has contacted already, and the users who were *introduced* to
+//! it, whose names it may look up.
 
 use super::{rights::GROUP_RECEIPT, rooms};
 use crate::{protocol::errors::ClientError, session::Session};

@@ -1,9 +1,9 @@
 //! What users and guests have used of the limits of their app's policy. [`Budget`] decides.
 //!
-//! A *policy* is an app's set of rules for its users. It can limit sends per minute, and stored bytes and new
-//! chats per day. In this file, `r` is the number of a client's request.
+//! A policy can limit sends per minute, and stored bytes and new chats per day. In this file, `r` is the
+//! number of a client's request.
 //!
-//! A *guest* has a token that anybody can get, and a *viewer* has a token that may write nowhere.
+//! A *viewer* has a token that may write nowhere.
 
 use super::Session;
 use crate::protocol::errors::{ClientError, Code};

@@ -1,11 +1,8 @@
 //! A session of a device, independent of its transport.
 //!
-//! The *driver*, the task that runs the node's state machine, passes the output of the state machine to the
-//! session's [`Port`](hongyan_hub::Port), in `port`. The session encodes it into its outbox (`output`) and
-//! wakes the transport, which takes the chunks and sends them to the client.
-//!
-//! An *entry* is a frame that the client acknowledges, such as a message. A *cursor* says which entries it
-//! has.
+//! The driver passes the output of the state machine to the session's [`Port`](hongyan_hub::Port), in `port`.
+//! The session encodes it into its outbox (`output`) and wakes the transport, which takes the chunks and
+//! sends them to the client.
 //!
 //! Invariants: the lock is never held during I/O; a session that has ended gets no further frames.
 

@@ -24,8 +24,8 @@ use hongyan_interfaces::webhooks::SessionEnd;
 use std::{net::IpAddr, sync::Arc};
 
 pub(crate) const SIGNED_OUT: &str = "the token was signed out";
-/// The largest *window* that a client can ask for: the number of entries, such as messages, that it gets
-/// before it has to acknowledge them.
+/// The largest *window* that a client can ask for: the number of entries that it gets before it has to
+/// acknowledge them.
 const MAX_WINDOW: u32 = 1_024;
 
 /// Opens a session with the first message of a connection, which must be a `hello`. The session sends the

@@ -28,7 +28,7 @@ const MIN_CAPACITY: usize = 1_024;
 pub struct Outbox {
     chunks: VecDeque<Chunk>,
     bytes: usize,
-    /// How many entries were added. An *entry* is a frame that the client acknowledges, such as a message.
+    /// How many entries were added.
     entries: u64,
     /// Entries that were taken by the transport.
     taken: u64,

@@ -1,8 +1,7 @@
 //! Puts frames into the outbox of a session, and hands its chunks to the transport.
 //!
 //! A session of another client protocol or of a single request has a *tap*, which gets the frames instead of
-//! the outbox. An *entry* is a frame that the client acknowledges, such as a message, and a *cursor* says
-//! which entries it has. A frame is *oversized* if it alone exceeds `limits.outbox`.
+//! the outbox. A frame is *oversized* if it alone exceeds `limits.outbox`.
 //!
 //! Invariant: the outbox is bounded. A frame that a client can do without is dropped while the outbox is
 //! full. If other frames overflow the outbox, the session ends, and the client continues later from its

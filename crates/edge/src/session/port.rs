@@ -1,8 +1,8 @@
 //! Turns the output of the state machine into the frames of a session.
 //!
-//! The task that runs the state machine calls these methods, so they only add to the outbox and never wait.
-//! [`Port::flush`] wakes the transport after a batch of output. Thus an *entry* (such as a message) leaves in
-//! the same transport message as the *cursor* that tells the client what it has received.
+//! The driver calls these methods, so they only add to the outbox and never wait. [`Port::flush`] wakes the
+//! transport after a batch of output. Thus an entry leaves in the same transport message as the cursor that
+//! tells the client what it has received.
 
 use super::{End, Session};
 use crate::{

@@ -2,8 +2,8 @@
 //! name and portrait.
 //!
 //! A *visitor* is such a user who is not stored yet. A visitor who only looks stores nothing. The user of a
-//! token with a *scope* (a list of rights) is therefore registered at the first message, reaction or report,
-//! unless the scope lets the user have contacts.
+//! token with a scope is therefore registered at the first message, reaction or report, unless the scope lets
+//! the user have contacts.
 
 use super::Session;
 use hongyan_core::{

@@ -1,7 +1,7 @@
 //! What the client of a session has seen, so that it causes no push notification.
 //!
-//! The session sends *entries*, such as messages, and after them a *cursor* that covers them. A cursor counts
-//! as seen once the client has acknowledged these entries and its page is visible.
+//! The session sends entries, and after them a cursor that covers them. A cursor counts as seen once the
+//! client has acknowledged these entries and its page is visible.
 
 use hongyan_core::{
     log::Vector,

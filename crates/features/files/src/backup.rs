@@ -86,9 +86,6 @@ async fn write<T: Send + 'static>(
 impl Files {
     /// Adds all files on the disks of the cluster to a backup. If some have no good copy, returns a text that
     /// begins with [`INCOMPLETE`].
-    ///
-    /// # Errors
-    /// If the backup cannot be written.
     pub async fn backup(self: &Arc<Self>, writer: &Arc<Writer>) -> hongyan_backup::Result<Option<String>> {
         let ids = match self.on_disks().await {
             Ok(ids) => ids,

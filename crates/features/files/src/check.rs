@@ -19,9 +19,6 @@ const ANY_ORIGIN: &str = "https://page.example";
 const ALLOW_ORIGIN: header::HeaderName = header::ACCESS_CONTROL_ALLOW_ORIGIN;
 
 /// Checks where new files are stored. Returns lines for the operator. Blocks.
-///
-/// # Errors
-/// What is wrong, and what to do.
 pub fn check(config: &Config) -> Result<Vec<String>, String> {
     if config.files.max_size == 0 {
         return Ok(vec!["Uploads are off.".into()]);

@@ -1,8 +1,8 @@
 //! Runs the [`Keeper`], the state machine that decides about the copies of files: tells it what happens, and
 //! carries out its effects.
 //!
-//! A cluster keeps each file on the disks of two nodes. A *copy* is the file on one disk. A *link* is here
-//! the connection to another node, with a number that changes when it is replaced.
+//! A cluster keeps each file on the disks of two nodes. A *link* is here the connection to another node, with
+//! a number that changes when it is replaced.
 
 use super::{FileId, Files, status::FilesStatus};
 use futures_util::{StreamExt as _, future::join_all, stream::FuturesUnordered};

@@ -7,7 +7,7 @@
 //! | `uploads/ID/7` | part 7 is durable. It has the checksums of its blocks as a JSON list, or is empty |
 //! | `spool/…` | temporary files, deleted at a start |
 //!
-//! A *copy* is a complete file on this disk. Its [`Stamp`] changes when it is replaced or modified.
+//! The [`Stamp`] of a complete file changes when the file is replaced or modified.
 //!
 //! Bytes are written on behalf of a [`Payer`], such as a user. Payers take turns at the disk.
 

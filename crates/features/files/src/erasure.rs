@@ -1,8 +1,7 @@
 //! Deletes the files of erased users that the erasing node did not know, for example those of a node that was
 //! away. Also ends the unfinished uploads of removed users.
 //!
-//! An *erasure* deletes what a user has written and uploaded until its time. A *removal* excludes a user, and
-//! keeps the complete files.
+//! The removal of a user keeps the complete files.
 
 use super::{Files, Result, record::State, source};
 use hongyan_core::{

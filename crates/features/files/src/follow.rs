@@ -1,7 +1,7 @@
 //! Follows the records of files and their checksums, for the index and for the state machine of the copies.
 //!
-//! A *record* is the replicated description of a file, without its bytes. The *index* has all files in
-//! memory, for quotas and lists. The state machine (`Keeper`) decides which nodes store a file.
+//! The *index* has all files in memory, for quotas and lists. The state machine (`Keeper`) decides which
+//! nodes store a file.
 
 use super::{
     FileId, Files, Result,

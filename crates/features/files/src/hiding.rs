@@ -1,8 +1,7 @@
 //! Hidden files: the download link no longer works, but the bytes still exist.
 //!
 //! The bytes stay for `files.deletion_delay`, because a report or a further message may be on its way from
-//! another node. After that, they stay while a report keeps them. A *report* is a user's complaint about a
-//! message, for which a moderator may need the file.
+//! another node. After that, they stay while a report keeps them.
 
 use super::{
     FileId, Files, Result,

@@ -6,8 +6,7 @@
 //! There are three steps. A stored message adds a record for each use of a file. A recall, an edit or
 //! retention changes that record. Each change of a record makes every node review the file.
 //!
-//! Four sources trigger these steps. The *reader of the log* is a task that gets every stored item, and
-//! continues at its stored position after a restart.
+//! Four sources trigger these steps:
 //!
 //! | source | needed for |
 //! | --- | --- |

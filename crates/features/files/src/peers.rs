@@ -1,5 +1,5 @@
-//! Requests to the disks of other nodes, and the handlers that answer them. A *copy* is a complete file on
-//! one node's disk, and a *digest* is a short hash of its checksums.
+//! Requests to the disks of other nodes, and the handlers that answer them. A *digest* is a short hash of the
+//! checksums of a copy.
 //!
 //! Small requests are remote calls. Bytes travel on bulk streams: a [`Transfer`], a reply that accepts or
 //! refuses it, the bytes, and after a write, another reply. Each message is a length of four bytes and a

@@ -1,7 +1,6 @@
 //! What the policy of an app and the scope of a token mean for files. [`hongyan_core::rights`] has the rules.
 //!
-//! A *policy* is the set of rules that limit the clients of an app. A *guest* is a user whose token anybody
-//! can get, so the guests at one IP address share a daily limit.
+//! The guests at one IP address share a daily limit.
 
 use super::{
     Code, FileError, Files, Result, media,

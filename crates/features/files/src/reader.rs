@@ -3,8 +3,8 @@
 //! Invariant: if the file has checksums, only blocks that match them are returned. Each block can come from
 //! another copy.
 //!
-//! A *copy* is the file on one node's disk. A *block* is the unit that has a checksum. A *chunk* is the unit
-//! that a download holds in memory, and shrinks as more downloads run.
+//! A *block* is the unit that has a checksum. A *chunk* is the unit that a download holds in memory, and
+//! shrinks as more downloads run.
 
 use super::{
     FileError, FileId, Files, Result,

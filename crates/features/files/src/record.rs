@@ -186,9 +186,6 @@ impl Files {
     }
 
     /// Up to `limit` complete files of a user, or of a [`back_end`].
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub async fn of_user(&self, user: &UserKey, after: Option<FileId>, limit: usize) -> Result<FilePage> {
         self.wait_for_index().await?;
         let _share = self.shares.lists.acquire(user.clone()).await;

@@ -1,11 +1,10 @@
 //! Deletes files: on request, and when they expire.
 //!
-//! Each file has a replicated *record*. Removing the record deletes a file from all disks, because each node
-//! follows the records. For a file in the bucket, the record stays as `Deleted` until the bucket has
-//! confirmed.
+//! Removing the record of a file deletes the file from all disks, because each node follows the records. For
+//! a file in the bucket, the record stays as `Deleted` until the bucket has confirmed.
 //!
-//! A *report* is a user's complaint about a message. While a moderator may need a file for one, the file is
-//! only *hidden*: its download link ends, but its bytes stay (see `hiding`).
+//! While a moderator may need a file for a report, the file is only *hidden*: its download link ends, but its
+//! bytes stay (see `hiding`).
 
 use super::{
     Code, FileError, FileId, Files, Result,
@@ -172,9 +171,6 @@ impl Files {
 
     /// Deletes the bytes of all deleted files from the disk of this node. Files without a record stay,
     /// because it may still arrive.
-    ///
-    /// # Errors
-    /// If the store or the disk fails.
     pub async fn sweep_disk(&self) -> Result<()> {
         let mut ids = self.disk.files().await?;
         ids.extend(self.disk.uploads().await?);

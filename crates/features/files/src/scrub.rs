@@ -1,7 +1,7 @@
 //! Stores the progress of the *scrub*, the weekly read of all uploaded files on this disk, and the damage
 //! that it has found, so that both survive a restart.
 //!
-//! A *copy* is a file on this disk. Its *stamp* changes when the copy is replaced or modified.
+//! The *stamp* of a copy changes when the copy is replaced or modified.
 
 use super::{FileId, Files, source::blocking};
 use hongyan_core::files::{Id, Input, Stamp};

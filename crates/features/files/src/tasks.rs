@@ -1,9 +1,8 @@
 //! Reads, sends, stores and deletes the copies of files on this disk. The state machine
 //! [`Keeper`](hongyan_core::files::Keeper) decides which [`Task`] is due.
 //!
-//! A *copy* is a complete file on one node's disk. Its *digest* is a short hash of the checksums of its
-//! blocks. Its *stamp* changes when it is replaced or modified. The *scrub* reads all copies in turn to find
-//! damage.
+//! The *digest* of a copy is a short hash of the checksums of its blocks. Its *stamp* changes when it is
+//! replaced or modified.
 
 use super::{
     Code, FileError, FileId, Files, MIB, Result,

@@ -3,8 +3,8 @@
 //!
 //! The parts of an upload to disk go to the node that has begun it. Other nodes forward them.
 //!
-//! Each upload has a replicated *record*, [`Stored`]. A *share* limits how much work of one user runs at a
-//! time. A *claim* reserves bytes in the quotas while they arrive, before they have a record.
+//! Each upload has a record, [`Stored`]. A *share* limits how much work of one user runs at a time. A *claim*
+//! reserves bytes in the quotas while they arrive, before they have a record.
 
 use super::{
     Code, FileError, FileId, FileInfo, Files, MIB, Result,

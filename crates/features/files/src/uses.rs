@@ -1,7 +1,6 @@
 //! Writes the records of [uses](hongyan_core::files::uses), and hides the files whose uses have ended.
 //!
-//! A *use* is a place that links to a file, usually a message. It ends when the link is no longer shown
-//! there, for example after a recall. A *hidden* file cannot be downloaded, but its bytes still exist.
+//! A use ends when its message no longer shows the link, for example after a recall.
 //!
 //! Every step can be repeated, and any node can do it. The module `messages` decides when they run.
 

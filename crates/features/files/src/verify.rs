@@ -22,9 +22,6 @@ impl Files {
     }
 
     /// The size of the files that [`Self::verify`] counts in its pace.
-    ///
-    /// # Errors
-    /// If their records cannot be read.
     pub async fn bytes_on_disks(&self) -> Result<u64> {
         let size = |id: FileId| Some(self.copies.keeper.lock().record(id.0)?.size);
         Ok(self.on_disks().await?.into_iter().filter_map(size).sum())
@@ -32,9 +29,6 @@ impl Files {
 
     /// Reads all copies on this disk. Returns the damaged ones, and the files that no linked node has. Their
     /// repair begins at once.
-    ///
-    /// # Errors
-    /// If their records cannot be read.
     pub async fn verify(self: &Arc<Self>, pace: &Pace) -> Result<Vec<Damage>> {
         let mut damages = Vec::new();
         for id in self.on_disks().await? {

@@ -135,9 +135,6 @@ impl Push {
     }
 
     /// Sends a notification to each of the user's devices at once, whatever the user's settings.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub async fn test(&self, user: UserKey) -> Result<Vec<Tested>, StoreError> {
         let notification = Notification {
             id: self.hub.new_id(),

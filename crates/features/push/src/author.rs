@@ -1,8 +1,6 @@
 //! The author's part: finds the receivers of messages and hands them to their owners.
 //!
-//! The *author* of a message is the node that has accepted it. A user's *owner* is the one node that decides
-//! about that user's notifications. A *hand-over* passes some users, and what they are to be notified of, to
-//! their owners.
+//! A *hand-over* passes some users, and what they are to be notified of, to their owner nodes.
 //!
 //! The author reads its messages from the log in batches, and puts them into the [`Backlog`], which gives
 //! each sender a fair share of the hand-overs. A *task* takes conversations from there, finds their

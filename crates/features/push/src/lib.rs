@@ -1,8 +1,5 @@
 //! Push notifications: Web Push, APNs, FCM, and gateways with Matrix's API.
 //!
-//! The *author* of a message is the node that has accepted it. A user's *owner* is the one node that decides
-//! about that user's notifications.
-//!
 //! A node reads its own messages `push.delay` after it has accepted them, and hands their receivers to their
 //! owners (`author`). The owner skips what a user has seen, read or muted (`owner`), and sends one
 //! notification per conversation (`queue`, `providers`). It withdraws a notification whose message is read or

@@ -9,8 +9,7 @@
 //! own for each of the two, its *share*, so the notifications of others never queue behind more than that
 //! share.
 //!
-//! The *author* is the node that has accepted the message. It waits for a confirmation that each notification
-//! was tried.
+//! The author of the message waits for a confirmation that each notification was tried.
 
 use super::{
     Outcome, Push, Registration,

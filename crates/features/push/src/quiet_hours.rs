@@ -77,9 +77,6 @@ impl QuietHours {
     }
 
     /// Reads the quiet hours of a user.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub fn read(view: View<'_>, user: &UserKey) -> Result<Option<Self>, StoreError> {
         records::get(view, Table::QUIET_HOURS, user, "")
     }

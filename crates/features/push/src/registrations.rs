@@ -169,18 +169,12 @@ impl Push {
     }
 
     /// The services of a user's registrations.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub async fn services_of(&self, user: &UserKey) -> Result<Vec<Service>, StoreError> {
         let (Registrations { active, .. }, _) = self.stored(user).await?;
         Ok(active.iter().map(|record| record.value.service).collect())
     }
 
     /// The active registrations of a device.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub async fn registered_by(&self, user: &UserKey, device: &str) -> Result<Vec<Registration>, StoreError> {
         let records = self.read_active(user).await?;
         let registrations = records.into_iter().map(|record| record.value);
@@ -239,9 +233,6 @@ impl Push {
     }
 
     /// Removes registrations. It is no error if there is none.
-    ///
-    /// # Errors
-    /// If the store fails.
     pub async fn unregister(&self, user: &UserKey, device: &str, which: Removal) -> Result<(), ActionError> {
         let _lock = self.lock(user).await;
         let (Registrations { active, stale }, ended) = self.stored(user).await?;
@@ -309,9 +300,6 @@ impl Push {
 
     /// The dead registrations of which a device has to learn, until it registers or unregisters. A browser's
     /// subscription is shared by its tabs, so other devices learn of those of Web Push for 30 days.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub async fn ended_for(&self, user: &UserKey, device: &str) -> Result<Vec<Ended>, StoreError> {
         let all = self.hub.records::<Ended>(Table::ENDED_REGISTRATIONS, user).await?;
         let now = self.hub.now();

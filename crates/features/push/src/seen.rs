@@ -1,8 +1,8 @@
 //! What users have seen: the entries that a visible page has acknowledged.
 //!
-//! Each node keeps this in memory for its own sessions, and only for users with a registration. The node that
-//! notifies a user, its *owner*, asks all nodes. If one does not answer, the user gets a notification too
-//! many, never one too few.
+//! Each node keeps this in memory for its own sessions, and only for users with a registration. The user's
+//! owner node asks all nodes. If one does not answer, the user gets a notification too many, never one too
+//! few.
 
 use super::{Push, SEEN, recent::RecentMap};
 use futures_util::future::join_all;

@@ -1,8 +1,8 @@
 //! What is searched in a message: its text in a normal form, and the keys of its users, conversation and
 //! class.
 //!
-//! The *class* of a message is its type, such as `RC:TxtMsg`. It decides which members of the JSON content
-//! are searched. A *key* is a number by which the index selects documents.
+//! The class of a message decides which members of the JSON content are searched. A *key* is a number by
+//! which the index selects documents.
 //!
 //! A change here needs a new version of the index's files (`crates/search-index/src/file.rs`).
 
@@ -158,8 +158,8 @@ impl<'a> Searched<'a> {
     }
 }
 
-/// An item that deletes the content of earlier ones. The index lists it until a *purge*, which rewrites the
-/// index files, has removed their documents.
+/// An item that deletes the content of earlier ones. The index lists it until a purge has removed their
+/// documents.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Removal {
     /// A message was recalled. The number is the [`Document::time`] of the message. It is `None` for an

@@ -1,7 +1,6 @@
 //! Answers a search: collects candidates from the index and from its gaps, newest first, and checks each
 //! against the store.
 //!
-//! The index consists of *parts*, each for a range of the log. A *gap* is a range that no part covers.
 //! A *candidate* is an item that may match.
 //!
 //! Invariant: a result is the message as the user's history shows it, and that text contains the words. The

@@ -1,12 +1,10 @@
 //! The background work on the index: fills gaps, merges parts, and removes what the store no longer has.
 //!
-//! The index consists of *parts*, each for a range of the log. A *gap* is a range that no part covers.
-//!
 //! The end of the log is indexed only when it has become too long to be read for each search, so an idle node
 //! writes nothing. New items are indexed without pauses, so the index keeps up with chat. *Old* items, from
 //! before the node's start, get only a small share of the CPU while chat is busy.
 //!
-//! A *purge* removes the documents of deleted messages from the index files. A *removal* is an item that
+//! A purge removes the documents of deleted messages from the index files. A *removal* is an item that
 //! deletes content, such as a recall. The index lists removals, so that a purge knows where to look.
 
 use super::{

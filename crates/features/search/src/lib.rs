@@ -4,8 +4,7 @@
 //! store and [`Reader`](hongyan_core::access::Reader) decide what a user gets (`find`). What is not indexed
 //! yet is read from the log.
 //!
-//! The index consists of *parts*, each for a range of the log. A part that is damaged is *discarded*, and
-//! built again.
+//! A part that is damaged is *discarded*, and built again.
 
 mod document;
 mod find;
@@ -118,9 +117,6 @@ impl Search {
     }
 
     /// Removes from the files of the index what the store no longer has.
-    ///
-    /// # Errors
-    /// If the store cannot be read, or a file cannot be deleted.
     pub async fn purge(self: &Arc<Self>) -> anyhow::Result<()> {
         let now = self.hub.now();
         self.with_indexer(move |_, indexer, view| indexer.begin_purge(view, now)).await?;

@@ -1,8 +1,6 @@
 //! Removes the documents of deleted items from the index. It reads and writes only the parts that can have
 //! such documents.
 //!
-//! The index consists of *parts*, each for a range of the log. A *gap* is a range that no part covers.
-//!
 //! A [`Removal`] is an item that deletes content: a recall or an erasure. The removals in the index and in
 //! its gaps point to *suspects*, the documents that may be affected. The store decides which of those are
 //! deleted.

@@ -1,8 +1,8 @@
 //! Invitations: links that sign a user in once.
 //!
 //! An invitation has the format of a user token, but is signed with a key of its own. It is not stored, so
-//! every node accepts it at once. Only its *use* is stored, as a replicated record. Of the nodes that are
-//! linked, rendezvous hashing selects the one that writes this record, so two browsers cannot both be first.
+//! every node accepts it at once. Only its *use* is stored, as a record. Of the nodes that are linked,
+//! rendezvous hashing selects the one that writes this record, so two browsers cannot both be first.
 
 use super::{
     MAX_NAME, SignIn, Via, digest,
@@ -193,9 +193,6 @@ impl SignIn {
     ///
     /// * `id`: a hash of the link.
     /// * `attempt`: a random text.
-    ///
-    /// # Errors
-    /// If the store fails.
     pub async fn use_once(&self, id: u128, attempt: &str) -> Result<bool, Failure> {
         let wanted = Use { browser: browser(attempt), at: self.hub.now() };
         Ok(self.enter(id, wanted.clone()).await? == wanted)

@@ -116,9 +116,6 @@ impl SignOuts {
     }
 
     /// Reads all records.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub async fn load(&self) -> Result<(), StoreError> {
         let mut all = HashMap::new();
         let read = self.hub.each_record::<SignOut>(Table::SIGN_OUTS, PAGE, |record| {

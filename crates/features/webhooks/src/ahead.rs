@@ -1,7 +1,6 @@
 //! Records which events were delivered beyond the position of a reader.
 //!
-//! A *reader* follows the log for one webhook, and stores its position. Its events wait in ordered queues,
-//! called *lanes*, such as one for each conversation.
+//! The events of a webhook's reader wait in lanes.
 //!
 //! The position stays before the oldest event that waits. Without this record, the backlog of one
 //! conversation would make a restarted node, or one that takes over, send the events of all other

@@ -111,9 +111,6 @@ impl fmt::Display for Outcome {
 
 impl Webhooks {
     /// What has become of the event of a message, on any node.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub async fn outcome(&self, app: &str, message: &Item) -> Result<Outcome, StoreError> {
         let owner = UserKey::of_app(app);
         let reader = reader_name(app, Hook::Messages).unwrap_or_default();
@@ -234,9 +231,6 @@ impl Webhooks {
     }
 
     /// Removes an event that is set aside. Returns whether there was one.
-    ///
-    /// # Errors
-    /// If the store fails.
     pub async fn discard(&self, app: &str, name: &str) -> Result<bool, String> {
         let owner = UserKey::of_app(app);
         let record = self.hub.record::<SetAside>(Table::EVENTS_SET_ASIDE, &owner, name).await;
@@ -249,9 +243,6 @@ impl Webhooks {
 
     /// Up to `limit` events that are set aside, by app and time. `after`: the app and the id of the last one
     /// of the previous page.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub async fn list(
         &self,
         after: Option<(String, String)>,

@@ -1,6 +1,6 @@
 //! Sends the events of one webhook of one app. [`Schedule`] decides when.
 //!
-//! Events come from a *reader* of the log, or from a queue in memory. Those of one *lane*, such as a
+//! Events come from a reader of the log, or from a queue in memory. Those of one *lane*, such as a
 //! conversation, keep their order. An event that its receiver keeps refusing is *set aside* for an operator
 //! (see `aside`).
 //!

@@ -1,7 +1,7 @@
 //! Removes stored webhook events that name erased users.
 //!
-//! An event that its receiver keeps refusing is stored as a record: it is *set aside* (see `aside`). Events
-//! of `presence`, `rooms`, `contacts` and `changes` contain user ids, and some contain an IP address.
+//! An event that is set aside is stored as a record (see `aside`). Events of `presence`, `rooms`, `contacts`
+//! and `changes` contain user ids, and some contain an IP address.
 //!
 //! An erasure ends the user's sessions, which causes further events. Events after the erasure are removed,
 //! too, unless the user id is registered again.

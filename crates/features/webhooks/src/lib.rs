@@ -13,8 +13,8 @@
 //! | `before_send`, `answer` | the check of a message |
 //! | `status`, `trial` | what operators see, and their test requests |
 //!
-//! The log is the queue of `messages`, `changes`, `contacts`, `reports` and `unread`: each has a *reader*, a
-//! task that follows the log and stores its position. The events of `presence` and `rooms` wait in memory.
+//! The log is the queue of `messages`, `changes`, `contacts`, `reports` and `unread`: each has a reader. The
+//! events of `presence` and `rooms` wait in memory.
 
 mod ahead;
 mod answer;

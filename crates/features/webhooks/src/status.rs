@@ -6,8 +6,8 @@
 //! | `POST /webhooks/retry?app=KEY&id=ID` | 200 if the receiver has accepted the event |
 //! | `POST /webhooks/discard?app=KEY&id=ID` | 200 after the event was removed |
 //!
-//! If a `POST` fails, the response is 404 or 409 with the reason. The routes concern events that are *set
-//! aside*, because their receiver kept refusing them (see `aside`).
+//! If a `POST` fails, the response is 404 or 409 with the reason. The routes concern events that are set
+//! aside (see `aside`).
 
 use super::{Listed, Webhooks, endpoint::Endpoint, reader_name};
 use axum::{

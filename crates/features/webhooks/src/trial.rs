@@ -13,9 +13,6 @@ const USER: &str = "hongyan-test";
 
 impl Webhooks {
     /// Sends a signed request to a webhook. That of `presence` and `rooms` has an empty list of events.
-    ///
-    /// # Errors
-    /// Why the receiver has not accepted it.
     pub async fn test(&self, app: &str, hook: Hook) -> Result<(), String> {
         self.send_test(app, hook).await.map_err(|failure| failure.text)
     }

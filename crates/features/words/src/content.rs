@@ -2,8 +2,8 @@
 //! pictures and links, because their encoded data can contain any word by chance. Of a class of messages that
 //! an application has defined, it checks only the text of a mention.
 //!
-//! The *class* of a message is its type, such as `RC:TxtMsg`. Its content is JSON in RongCloud's format,
-//! where `referMsg` is a quoted message and `objName` the class of that message.
+//! The content of a message is JSON in RongCloud's format, where `referMsg` is a quoted message and `objName`
+//! the class of that message.
 //!
 //! `json_strings::rewrite` visits each string and number as a [`Found`]. Its `member` is the top-level member
 //! that contains it, `inner` is the member one level below, and `name` is the last name before it. A *notice*

@@ -1,7 +1,7 @@
 //! Sensitive words: each blocks the messages of clients that contain it, or is replaced in them.
 //!
-//! Each word is a *record* of its app: a value that is replicated to all nodes. Every node keeps all words in
-//! memory, so a check does not wait for anything.
+//! Each word is a record of its app. Every node keeps all words in memory, so a check does not wait for
+//! anything.
 //!
 //! An app's list has a main search index, and a small one for recently added words. A *plan* lists the words
 //! of an index that has to be built, which happens on a thread that may block.
@@ -121,9 +121,6 @@ impl Words {
     }
 
     /// Removes words, in any spelling with the same normalised form.
-    ///
-    /// # Errors
-    /// If the change cannot be stored.
     pub async fn remove(&self, app: &str, words: &[Arc<str>]) -> Result<(), ActionError> {
         self.write(app, words.iter().map(|word| (normalise(word).into(), None)).collect()).await
     }
@@ -138,9 +135,6 @@ impl Words {
     }
 
     /// Reads all words from the store.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub async fn load(&self) -> Result<(), StoreError> {
         let _updating = self.updating.lock().await;
         let lists = self.hub.read(|view| {

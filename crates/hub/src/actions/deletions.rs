@@ -1,9 +1,9 @@
 //! Deletes messages: one, or those of a banned user, for everybody, and those of a dismissed group for its
 //! members.
 //!
-//! The first kind is a *recall*, which removes the content of a message. Unless it has the mark `delete`,
-//! clients show a notice in its place. The second kind removes no message: each member's history is cleared
-//! up to a message id. Message ids begin with a time, and sort by it. A *dismissal* is the end of a group.
+//! The first kind is a recall. Unless it has the mark `delete`, clients show a notice in its place. The
+//! second kind removes no message: each member's history is cleared up to a message id. Message ids begin
+//! with a time, and sort by it.
 
 use crate::{ActionError, Hub};
 use hongyan_core::{

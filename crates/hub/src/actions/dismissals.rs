@@ -1,14 +1,13 @@
 //! Dismisses groups and closes chatrooms.
 //!
-//! A *dismissal* ends a group, so that a new one can have its id. An ordinary dismissal removes the members,
-//! and then writes the fact (a replicated setting) that ends the group. A [*final*](dismissal) one also
-//! covers the members that were added at a node which is cut off. The dismissal of a group is final, and
-//! that of a discussion is not.
+//! An ordinary dismissal removes the members, and then writes the fact that ends the group. A
+//! [*final*](dismissal) one also covers the members that were added at a node which is cut off. The dismissal
+//! of a group is final, and that of a discussion is not.
 //!
 //! For a final dismissal, the fact comes first: a group whose members leave one by one would have a new owner
-//! in between. A *record* (a fact in a named table), written with it, marks the removal of the members as
-//! *pending*. Every node that stores this record *completes* the dismissal: it removes the members that a
-//! crash has left, and those that the dismissing node did not know.
+//! in between. A record, written with it, marks the removal of the members as *pending*. Every node that
+//! stores this record *completes* the dismissal: it removes the members that a crash has left, and those that
+//! the dismissing node did not know.
 //!
 //! Completion removes only members who joined before a dismissal, and dates each leave at that dismissal. Any
 //! node can therefore repeat it later without harm to a new group with the same id.

@@ -1,7 +1,6 @@
 //! Names and mutes groups of any kind, and removes their texts.
 //!
-//! A *hosted group* has an owner, managers and texts such as an announcement. After a change, its members get
-//! a *hint*, which tells their devices to read the group again.
+//! After a change of a hosted group, its members get a hint.
 
 use crate::{ActionError, Author, Hub};
 use hongyan_core::{

@@ -81,7 +81,7 @@ impl Hub {
         max: usize,
     ) -> Result<usize, ActionError> {
         if is_discussion(group) {
-            // A discussion, which its members manage themselves, has its own path that checks `max`.
+            // A discussion has its own path that checks `max`.
             self.add_to_discussion(group, users, max).await?;
             return Ok(self.count(group, &[]).await?.members);
         }

@@ -1,9 +1,9 @@
 //! Adds, removes and mutes the members of groups of any kind. The caller has checked that the author may do
 //! so.
 //!
-//! A *hosted group* has a group owner, managers and permissions, so its members change through a [`Plan`],
-//! which applies these rules. A *discussion* is a group that tells its members of each change. All other
-//! groups are *plain*: a join or a leave is one request to the state machine.
+//! The members of a hosted group change through a [`Plan`], which applies its rules. A *discussion* is a
+//! group that tells its members of each change. All other groups are *plain*: a join or a leave is one
+//! request to the state machine.
 //!
 //! A membership is stored as a history of joins and leaves with timestamps, and the latest one decides. So a
 //! change from a clock that was ahead can outweigh one that is made after it. An *import* of data from

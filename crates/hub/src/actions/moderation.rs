@@ -1,5 +1,5 @@
 //! Bans from chatrooms, their settings, and the removal of reactions. The caller has checked that the user or
-//! back end who asks may do so. Bans and settings are *facts*: replicated values, of which the latest wins.
+//! back end who asks may do so. Bans and settings are facts.
 
 use super::dismissals::RESTRICTION_LEVEL;
 use crate::{ActionError, Hub};

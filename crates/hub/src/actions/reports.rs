@@ -1,7 +1,6 @@
-//! Stores what users report to moderators, and removes it again. A *case* collects the reports about one
-//! message or user. [`hongyan_core::reports`] decides what a case contains. A case is stored as replicated
-//! records, and has *ended* when it has expired, or its message was erased or deleted.
-//! To *close* it is to remove these records.
+//! Stores what users report to moderators, and removes it again. [`hongyan_core::reports`] decides what a
+//! case contains. A case is stored as records, and has *ended* when it has expired, or its message was erased
+//! or deleted. To *close* it is to remove these records.
 
 use crate::{ActionError, Hub};
 use hongyan_core::{

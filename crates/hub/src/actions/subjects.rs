@@ -3,8 +3,7 @@
 //!
 //! A preparation writes only what the group lacks, so it can be repeated.
 //!
-//! A *fact* is a replicated setting. A *hosted* group has an owner, and its members manage it. A *dismissal*
-//! ends a group, and a new one can then have its id, unless the group was hosted.
+//! After a dismissal, a new group can have the same id, unless the old one was hosted.
 
 use super::joins::check_room;
 use crate::{ActionError, Hub, reads::Admission};

@@ -16,9 +16,6 @@ const RECORD_TIMEOUT: Duration = Duration::from_secs(1);
 
 impl Hub {
     /// The times of a new token or invitation.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub async fn issue_token(&self, user: &UserKey) -> Result<Issue> {
         let issue = self.token_order(user).await?.issue(self.now());
 
@@ -31,9 +28,6 @@ impl Hub {
 
     /// The facts that revoke the tokens which these users got `before` a time. They leave out users for whom
     /// nothing changes.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub async fn revocations(
         &self,
         users: &[UserKey],
@@ -51,9 +45,6 @@ impl Hub {
     }
 
     /// The time for a revocation of all tokens of a user.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub async fn after_all_tokens(&self, user: &UserKey) -> Result<Timestamp> {
         Ok(self.token_order(user).await?.revocation(Timestamp::MAX, self.now()))
     }

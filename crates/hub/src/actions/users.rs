@@ -1,9 +1,8 @@
 //! Bans, blocks, signs out and removes users, without touching their data. [`hongyan_core::account`] decides
 //! who is admitted.
 //!
-//! These actions write *facts*: replicated settings, where the value `None` is a removal. A *hint* tells a
-//! user's devices to read something again. Tokens are not stored. They are revoked by a fact with a time,
-//! before which none is valid. `after_all_tokens` chooses that time.
+//! These actions write facts. Tokens are not stored. They are revoked by a fact with a time, before which
+//! none is valid. `after_all_tokens` chooses that time.
 
 use crate::{ActionError, Author, Hub};
 use hongyan_core::{
@@ -102,8 +101,7 @@ impl Hub {
         Ok(())
     }
 
-    /// Sets facts. It sets none if one of them needs a higher *feature level* than the cluster has, which
-    /// means that some node could not read it.
+    /// Sets facts. It sets none if one of them needs a higher feature level than the cluster has.
     async fn set_together(&self, facts: Vec<(FactKey, Option<FactValue>)>) -> Result<(), ActionError> {
         let level = facts.iter().map(|(key, _)| key.level()).max().unwrap_or_default();
         self.require_level(level).await?;

@@ -1,8 +1,8 @@
 //! Compares the configured apps of linked nodes. A node that lacks an app, or has another secret, refuses the
 //! users who move to it.
 //!
-//! An *app* is a tenant. It is *configured* on each node separately, or *stored* in the cluster, which
-//! replicates it. A stored app replaces a configured one with the same key.
+//! An app is *configured* on each node separately, or *stored* in the cluster, which replicates it. A stored
+//! app replaces a configured one with the same key.
 //!
 //! Each node sends its peers one hash of all its apps. Only a peer whose hash differs answers with an entry
 //! for each app. Secrets and settings are sent only as hashes.

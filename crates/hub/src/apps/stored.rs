@@ -1,7 +1,6 @@
 //! An app as the cluster stores it, and its encryption with `store.key_file`.
 //!
-//! An *app* is a tenant. Its `key` is its id, not an encryption key. It is stored as the value of a
-//! replicated *record*.
+//! An app is stored as the value of a record. Its `key` is its id, not an encryption key.
 //!
 //! Each change also records its time in the [`History`] of the app (`touch`), so that concurrent changes at
 //! different nodes can be merged.

@@ -1,10 +1,10 @@
 //! Merges the changes of an app that nodes have made without knowing of each other.
 //!
-//! An app is a tenant. It is stored as one replicated *record*, and of two writes of a record only the later
-//! one is kept. Each change therefore also stores the whole resulting app in a record with a new name, as
-//! a *version*, and removes the versions that it has read. If several remain, each part of the app (name,
-//! settings, `disabled`, secret) comes from the version that changed it last. Renaming an app at a node that
-//! is cut off thus does not undo a *rotation*, a change of the secret, elsewhere.
+//! An app is stored as one record, and of two writes of a record only the later one is kept. Each change
+//! therefore also stores the whole resulting app in a record with a new name, as a *version*, and removes the
+//! versions that it has read. If several remain, each part of the app (name, settings, `disabled`, secret)
+//! comes from the version that changed it last. Renaming an app at a node that is cut off thus does not undo
+//! a *rotation*, a change of the secret, elsewhere.
 //!
 //! After a rotation, an earlier secret stays valid for a time, the *overlap*. Then it has *ended*.
 

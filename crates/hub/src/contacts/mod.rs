@@ -1,9 +1,5 @@
 //! Carries out changes of profiles, friends and hosted groups. [`hongyan_core::contacts`] decides them.
 //!
-//! A change can cause *events*, which go to the app's back end, and *hints*, which tell devices to read
-//! something again. A *notice* is a message that tells users of the change. A *hosted group* has an owner and
-//! managers.
-//!
 //! A change locks the users and groups that it concerns, decides in one read of the store what to write, and
 //! then writes that, as requests to the state machine. The locks are local to this node, and the writes are
 //! not atomic.

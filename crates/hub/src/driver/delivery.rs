@@ -1,7 +1,6 @@
-//! Passes the output of the state machine to sessions. The driver reaches a session through its [`Port`], and
-//! works in rounds, which are called *turns*. The output is a list of *effects*. An *item* here is anything
-//! that many sessions get, usually a message of a group. A *cursor* tells a device which entries it has
-//! received.
+//! Passes the output of the state machine to sessions. The driver reaches a session through its [`Port`]. The
+//! output is a list of *effects*. An *item* here is anything that many sessions get, usually a message of a
+//! group.
 //!
 //! The first `PORTION` sessions of a group get an item at once. Delivery to the others is deferred and done
 //! in portions, so that a large group does not delay private chats.

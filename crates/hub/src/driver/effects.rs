@@ -1,9 +1,7 @@
 //! Carries out the effects of the state machine: passes each one to the store thread, a task that reads, a
 //! link or a session.
 //!
-//! A *session* is the connection of a device, and its *port* takes what is sent to it. An *entry* is an item
-//! of the log for a device, or a *gap*: a notice that older messages of a group were left out. A *cursor*
-//! stands for all entries that a device has got.
+//! A session's *port* takes what is sent to it.
 //!
 //! Invariant: nothing here waits.
 

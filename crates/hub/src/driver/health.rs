@@ -1,8 +1,8 @@
 //! Tells the state machine when the store is full or does not respond, and reports the consequences to
 //! operators. Also publishes whether the node serves users.
 //!
-//! The *driver* runs the state machine (`replica`) in rounds that are called *turns*. A node with a *gap*
-//! lacks data that it has written itself. It serves nobody, because that data may be a ban.
+//! A node with a *gap* lacks data that it has written itself. It serves nobody, because that data may be a
+//! ban.
 
 use super::Driver;
 use hongyan_core::{

@@ -4,9 +4,8 @@
 //! to the state machine as inputs, and then carries out the effects in order (`effects`). Output for sessions
 //! continues in `delivery`.
 //!
-//! An *item* is an entry of the replicated log, such as a message. A *job* is a request to the driver from
-//! another task. A *link* is the connection to another node, and a *port* takes the output for one client
-//! session. The appender writes to the store on a thread of its own.
+//! A *job* is a request to the driver from another task. A *port* takes the output for one client session.
+//! The appender writes to the store on a thread of its own.
 //!
 //! Invariants: the driver never waits for a socket or the disk; reads see an item before any client learns of
 //! it.

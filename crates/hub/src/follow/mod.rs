@@ -2,9 +2,9 @@
 //! decisions, in a `Follower` for each reader. This module does the reads, writes and waits.
 //!
 //! A *reader* passes items to a *consumer*, such as the sender of a webhook. The consumer gets the items that
-//! this node has authored (accepted) or taken over: in the order of the log, and at least once. It gets
-//! no *facts*, the items that replicate settings, and no imported or unreadable items. A reader can have a
-//! delay: an item is *due* once it is that old.
+//! this node has authored (accepted) or taken over: in the order of the log, and at least once. It gets no
+//! facts, and no imported or unreadable items. A reader can have a delay: an item is *due* once it is that
+//! old.
 //!
 //! A reader stores its *position*, up to which its consumer has handled the log, as a fact. It is a version
 //! vector, so it is valid on every node. `Batch::positions` and the type `Position` are different: they are

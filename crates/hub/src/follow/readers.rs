@@ -1,8 +1,7 @@
 //! All readers of a node: their lag, their end during a shutdown, and what retention keeps for them.
 //!
-//! A *reader* passes the items of the log to a consumer, such as a webhook. An item is *due* once it is as
-//! old as the reader's delay. The reader's *position* is a version vector of the items that the consumer has
-//! handled. It is stored, so that the reader continues there after a restart.
+//! An item is *due* once it is as old as the reader's delay. The reader's position is stored, so that the
+//! reader continues there after a restart.
 //!
 //! A node has a *gap* if it has started with an old copy of its store, and lacks items that it has written
 //! itself. Invariant: a stored position never passes over a gap, because the events of the missing items
@@ -215,16 +214,14 @@ impl Readers {
     /// Whether `position` certainly passes over no gap. Remembers if the node turns out to have started
     /// without one, and warns if that stays uncertain for long.
     ///
-    /// Usually, a node that is unsure of its disk numbers its items anew, in a new *epoch*, and risks no gap.
-    /// The number of epochs is limited. Without a spare one, only a comparison with the other nodes rules out
-    /// a gap.
+    /// Usually, a node that is unsure of its disk begins a new epoch, and risks no gap. The number of epochs
+    /// is limited. Without a spare one, only a comparison with the other nodes rules out a gap.
     async fn check_may_advance_to(&self, hub: &Hub, position: &Vector) -> bool {
         if self.started_without_gap.load(Ordering::Relaxed) {
             return !hub.has_gap();
         }
 
-        // Facts, the replicated settings, are numbered separately. They do not matter here, because consumers
-        // get no facts.
+        // Facts are numbered separately. They do not matter here, because consumers get no facts.
         let is_own = |id: &ItemId| id.series.node == hub.node() && !id.series.facts;
         let agreed = self.agreed.lock().clone();
 

@@ -1,9 +1,9 @@
 //! Combines frames to other nodes into chunks, and queues the chunks while a link is busy.
 //!
 //! A link has several *lanes*, each with a queue of its own, so that one sort of frames does not delay
-//! another. A *turn* is one round of the driver, the task that runs the state machine. A *stream* is a
-//! numbered sequence of log items on a lane. A lane has one stream at a time, and no other frames if it
-//! carries streams. When the state machine begins a new stream, the peer ignores the rest of the old one.
+//! another. A *stream* is a numbered sequence of log items on a lane. A lane has one stream at a time, and no
+//! other frames if it carries streams. When the state machine begins a new stream, the peer ignores the rest
+//! of the old one.
 //!
 //! The frames of one turn are combined into one chunk per lane, which is sent at the end of the turn. While
 //! the queue of the lane is full, chunks wait here in order. Frames for a link that has ended are dropped.
@@ -33,9 +33,6 @@ const MAX_WAITING_BYTES: usize = 256 << 20;
 /// The links to other nodes. The driver calls the methods, so they must not block.
 pub trait Links: Send + Sync + 'static {
     /// Queues a chunk of frames on this link. `generation` distinguishes successive links to the same node.
-    ///
-    /// # Errors
-    /// If the link does not accept it.
     fn send(&self, to: NodeId, generation: u64, lane: Lane, chunk: Bytes) -> Result<(), Unsent>;
 
     /// Closes this link.

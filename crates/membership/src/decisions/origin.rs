@@ -1,7 +1,7 @@
 //! Whether a store belongs to the installation of a node, and so may be used or imported.
 //!
-//! A store shows its cluster in two ways. The *record* is the id of the cluster in its log. A *note* is a
-//! value beside the log, which is not replicated.
+//! A store shows its cluster in two ways. The id of the cluster is in a record of its log, and in a note
+//! beside it, which is not replicated.
 
 use anyhow::{bail, ensure};
 use hongyan_config::Config;

@@ -1,7 +1,4 @@
 //! Which nodes may be removed, what could be lost with them, and what the operator is told.
-//!
-//! A *drain* hands all data of a node to the others before it stops. The *roster* is the list of the members
-//! and of the removed nodes.
 
 use super::problems::too_old;
 use anyhow::bail;

@@ -1,8 +1,8 @@
 //! Frames of the relay stream.
 //!
-//! That stream of a direct link carries the packets of *relayed links*, which connect two nodes through
-//! others, and [`Announcement`]s of routes. The first byte is the kind of the frame. Nodes ignore unknown
-//! kinds, and bytes after the last known field of an announcement.
+//! That stream of a direct link carries the packets of *relayed links* and [`Announcement`]s of routes. The
+//! first byte is the kind of the frame. Nodes ignore unknown kinds, and bytes after the last known field of
+//! an announcement.
 
 use super::routes::{Distance, MAX_ROUTES};
 use bytes::{BufMut as _, Bytes, BytesMut};

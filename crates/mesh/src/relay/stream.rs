@@ -1,5 +1,5 @@
-//! The relay stream of a direct link. It carries the packets of *relayed links*, which connect two nodes
-//! through others, and *announcements*, in which a node tells its peer which nodes it reaches.
+//! The relay stream of a direct link. It carries the packets of *relayed links* and *announcements*, in which
+//! a node tells its peer which nodes it reaches.
 
 use super::{Carrier, frame::MAX_FRAME};
 use crate::{

@@ -1,9 +1,8 @@
 //! The certificate authority of a cluster that issues its certificates itself. One node, the *holder*, has
 //! its key.
 //!
-//! The *roster* lists the keys of the admitted nodes, and the names of the removed ones. To add a node, the
-//! holder creates an invitation with a signed *ticket* ([`Trust::invite`]). The new node shows the ticket,
-//! and the holder records its key and issues its certificate ([`Trust::admit`]).
+//! To add a node, the holder creates an invitation with a signed *ticket* ([`Trust::invite`]). The new node
+//! shows the ticket, and the holder records its key and issues its certificate ([`Trust::admit`]).
 
 use super::{Admitted, Authority, Invitation, Result, Roster, Ticket, Trust, damaged, read, refused, write};
 use crate::{certs, verification};

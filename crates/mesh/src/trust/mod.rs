@@ -1,6 +1,5 @@
 //! Whom a node trusts: the roster of its cluster, the cluster's own certificate authority, and invitations.
 //!
-//! The *roster* lists the keys of the admitted nodes, and the names of the removed ones.
 //! `docs/decisions/joining.md` explains the design. Functions that use files block.
 
 #![expect(clippy::missing_errors_doc, reason = "the variants of `TrustError` describe all failures")]

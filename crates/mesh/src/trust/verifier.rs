@@ -1,8 +1,8 @@
 //! Verifies certificates in a cluster that issues them itself.
 //!
-//! The *roster* lists the keys of the admitted nodes. The *authority* is the cluster's own certificate
-//! authority, whose key one node holds. That node also issues invitations. A *ticket* is the signed part of
-//! an invitation, which a new node shows in a self-signed certificate.
+//! The *authority* is the cluster's own certificate authority, whose key one node holds. That node also
+//! issues invitations. A *ticket* is the signed part of an invitation, which a new node shows in a
+//! self-signed certificate.
 //!
 //! Passing this check does not yet allow a link. The keys of removed nodes stay in the roster and are
 //! accepted here, so that these nodes can be told of their removal. `check_roster` in `exclusion.rs` refuses

@@ -1,8 +1,7 @@
 //! Collects the rows of one commit, and writes them with one engine batch and one fdatasync.
 //!
-//! The engine, fjall, keeps new rows in *memtables* until it writes them to sorted tables. Rows of `history`
-//! and `inbox` bypass the memtables: they are *pending* in a buffer of our own, and the batch stores them as
-//! one *redo record* in the keyspace `meta`. See [`crate::pending`].
+//! Rows of `history` and `inbox` bypass the memtables: they are *pending* in a buffer of our own, and the
+//! batch stores them as one *redo record* in the keyspace `meta`. See [`crate::pending`].
 //!
 //! Invariant: a reader who finds an item also finds its rows.
 

@@ -1,9 +1,9 @@
 //! Finds lost batches: compares the journals with the tables and with the acknowledgement record.
 //!
-//! A *batch* is one commit, and batches are numbered without gaps. The engine writes each one to a *journal*
-//! (a write-ahead log), and later to the sorted *tables* of its keyspaces. The *acknowledgement record* names
-//! the last batch that was reported as stored. Batches can thus be missing in three places: between the
-//! tables and the journals, within the journals, and after the end of the journals.
+//! Batches are numbered without gaps. The engine writes each one to a journal, and later to the tables of its
+//! keyspaces. The *acknowledgement record* names the last batch that was reported as stored. Batches can thus
+//! be missing in three places: between the tables and the journals, within the journals, and after the end of
+//! the journals.
 
 use super::{Accepted, Acknowledged, BatchId, Check, Finding, Fix, InTables, KEYSPACES, LostBatches, Path};
 use crate::{

@@ -1,9 +1,6 @@
 //! Checks a store before the engine opens it. Names every file that is missing or damaged, and changes
 //! nothing.
 //!
-//! The engine, fjall, writes each commit (a *batch*) to a *journal*, and later to sorted *tables*.
-//! Each *keyspace* has its own tables, and a *manifest* that lists them.
-//!
 //! The engine truncates damaged journals, deletes keyspaces without the file `current`, which names the
 //! manifest, and creates an empty database if its marker is missing, all without an error. Therefore this is
 //! checked first:

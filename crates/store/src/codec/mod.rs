@@ -22,9 +22,9 @@
 //! | | `padding` | zeros, with which a purge fills a journal |
 //! | all but `log` and `meta` | one zero byte | the last batch that wrote to this keyspace |
 //!
-//! The numbers in parentheses are sizes in bytes, and `seq` is a position in the log. Facts (values with a
-//! key) have a log of their own because they outlive all other items. A *replacement* is a new version of a
-//! stored item, such as a recalled message. [`hongyan_core::store`] explains the other terms.
+//! The numbers in parentheses are sizes in bytes, and `seq` is a position in the log. Facts have a log of
+//! their own because they outlive all other items. A *replacement* is a new version of a stored item, such as
+//! a recalled message. [`hongyan_core::store`] explains the other terms.
 //!
 //! Integers in keys are big-endian, so that keys sort like the values that they consist of. `facts` sort like
 //! [`FactKey`]. A user is app key, NUL and user id. NUL occurs in no id, so no range of keys contains those

@@ -1,8 +1,7 @@
 //! Values of `log`, `history` and `inbox`, and the end of the log.
 //!
 //! A row of `history` or `inbox` describes an item of the log, so that most reads need not load it. The id of
-//! an item consists of its author (a node), an epoch (a period in which that node numbers its items without a
-//! break), and a number.
+//! an item consists of its author, an epoch, and a number.
 //!
 //! A row of `history` takes about 24 bytes, one of `inbox` about 48 or 56. The last three fields have a
 //! variable length:

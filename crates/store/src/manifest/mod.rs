@@ -1,7 +1,7 @@
 //! Reads the engine's manifests, which list the tables of each keyspace, without starting the engine.
 //!
-//! The engine is fjall. A *table* is a file with sorted rows. The tables of a keyspace are arranged
-//! in *levels*, and each level in *runs* of tables that do not overlap.
+//! The engine is fjall. The tables of a keyspace are arranged in *levels*, and each level in *runs* of tables
+//! that do not overlap.
 
 mod encoding;
 mod replace;

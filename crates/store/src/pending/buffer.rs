@@ -1,7 +1,6 @@
 //! Pending rows in memory, sorted within each list.
 //!
-//! *Pending* rows are the newest ones of `history` and `inbox`, which are not in the engine's tables yet. A
-//! [`List`] is the history of one conversation, or the inbox of one user.
+//! A [`List`] is the history of one conversation, or the inbox of one user.
 
 use super::Query;
 use crate::codec::{BatchId, List, ListChange, Position};

@@ -1,8 +1,7 @@
 //! Moves pending rows to the engine's tables, and restores them at a start.
 //!
-//! *Pending* rows are the newest ones of `history` and `inbox`. They are in a buffer in memory, and in one
-//! redo *record* per batch on disk. An *ingestion* writes a whole buffer as tables, which makes its records
-//! obsolete.
+//! Pending rows are in a buffer in memory, and in one *redo record* per batch on disk. An *ingestion* writes
+//! a whole buffer as tables, which makes its records obsolete.
 //!
 //! This uses the engine's trees directly. `Keyspace::start_ingestion` would block all commits while it syncs
 //! a table, to protect concurrent writes to the memtable. There are none here.

@@ -1,8 +1,8 @@
 //! Rows of `history` and `inbox` that are not in the engine's tables yet.
 //!
 //! A private message has three such rows: one in the history of its conversation, and one in the inbox of
-//! each user. Inserting them into the *memtables*, where the engine (fjall) collects new rows, would take
-//! most of the time of a commit. Instead, they take these steps:
+//! each user. Inserting them into the engine's memtables would take most of the time of a commit. Instead,
+//! they take these steps:
 //!
 //! 1. The batch stores all of its changes of the two keyspaces as one *redo record* in `meta`.
 //! 2. After the fdatasync, they are added to the active [`Buffer`]. Readers merge the buffers with the

@@ -196,9 +196,6 @@ impl Postgres {
     }
 
     /// The size of the database, and its standbys.
-    ///
-    /// # Errors
-    /// If the database does not respond.
     pub fn usage(&self) -> Result<Usage> {
         let usage = decode_usage(&self.query(USAGE, &[])?);
         self.size.store(usage.used, Ordering::Relaxed);

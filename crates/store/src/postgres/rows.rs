@@ -94,8 +94,8 @@ impl Rows {
             return Ok(());
         }
 
-        // The fact that raises the feature level (which kinds of data all nodes can read) also locks older
-        // versions out of the database. A level that this version does not know is skipped.
+        // The fact that raises the feature level also locks older versions out of the database. A level that
+        // this version does not know is skipped.
         if let Change::Fact(FactKey::Level(level @ ..=LEVEL), _) = change {
             self.level = self.level.max(*level);
         }

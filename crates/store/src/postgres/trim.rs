@@ -1,7 +1,6 @@
 //! Trims the log in PostgreSQL: deletes old items and their index rows.
 //!
-//! A *checkpoint* records the time at a position of the log. This module also writes them. Trimming proceeds
-//! up to the last checkpoint that is old enough.
+//! Trimming proceeds up to the last checkpoint that is old enough. This module also writes the checkpoints.
 //!
 //! What to delete is determined without the lock, so that other nodes wait only for the write.
 //! [`crate::trim`] does the same walk over the old items for the embedded store.

@@ -1,8 +1,8 @@
 //! Indexes items that a node of an older version has stored without being able to read them.
 //!
 //! A running node checks the items that it reads from the log. A starting node checks those that no node has
-//! checked yet, and those that have a [`Note::unreadable`]. A *note* is a row of the store's own bookkeeping;
-//! this kind marks an item that no node has been able to read so far.
+//! checked yet, and those that have a [`Note::unreadable`]. This kind of note marks an item that no node has
+//! been able to read so far.
 
 use super::{
     additions,

@@ -1,7 +1,7 @@
 //! Moves all tables of `log` to the last level, where none overlaps another one.
 //!
-//! The engine, fjall, keeps sorted files (*tables*) in *levels*. New tables begin in level 0, and merges move
-//! their rows towards the last level. All other levels are *upper* ones.
+//! The engine, fjall, keeps its tables in *levels*. New tables begin in level 0, and merges move their rows
+//! towards the last level. All other levels are *upper* ones.
 //!
 //! Usually the tables are in the last level already, because `log` only gets rows at its end. Up to format 7,
 //! a recall overwrote its row instead. The table with the new value then spans all tables since that row, and

@@ -1,10 +1,10 @@
 //! Merges tables of `log`, and replaces or removes rows during the merge.
 //!
-//! The engine, fjall, keeps sorted files (*tables*) in *levels*, and a *strategy* chooses which ones it
-//! merges. It has no call that rewrites given tables, and its strategies cannot be implemented outside of it.
-//! This module therefore runs the engine's strategies with settings that make them choose those tables
-//! (lsm-tree 3.1, `compaction/leveled`). An [`Edit`] changes the rows as a compaction filter. The engine
-//! replaces the tables in one step, so a crash leaves the old or the new ones.
+//! The engine chooses the tables that it merges with a *strategy*. It has no call that rewrites given tables,
+//! and its strategies cannot be implemented outside of it. This module therefore runs the engine's strategies
+//! with settings that make them choose those tables (lsm-tree 3.1, `compaction/leveled`). An [`Edit`] changes
+//! the rows as a compaction filter. The engine replaces the tables in one step, so a crash leaves the old or
+//! the new ones.
 
 use super::rewriting::Pauses;
 use crate::{

@@ -1,8 +1,8 @@
 //! Removes deleted content from the files.
 //!
-//! The engine, fjall, overwrites nothing: old values stay in its *journals* (the write-ahead log) until these
-//! are replaced, and in its sorted *tables* until these are merged. A purge forces both. It merges the
-//! keyspaces of facts completely, but only those tables of `log` from which something was deleted.
+//! The engine, fjall, overwrites nothing: old values stay in its journals until these are replaced, and in
+//! its tables until these are merged. A purge forces both. It merges the keyspaces of facts completely, but
+//! only those tables of `log` from which something was deleted.
 //!
 //! | module | purpose |
 //! | --- | --- |

@@ -78,9 +78,9 @@ impl Embedded {
         }
     }
 
-    /// Trimming drops only whole tables. If `log` still has trimmed items, this replaces the last one with
-    /// a *placeholder*, an item that has only an id, so that its table is rewritten. Returns the position of
-    /// that item, before which rows can be removed, or 0 if there is none.
+    /// Trimming drops only whole tables. If `log` still has trimmed items, this replaces the last one with a
+    /// placeholder, so that its table is rewritten. Returns the position of that item, before which rows can
+    /// be removed, or 0 if there is none.
     fn replace_last_trimmed(&self, trimmed: Seq) -> Result<Seq> {
         let mut last = None;
         let mut has_content = false;

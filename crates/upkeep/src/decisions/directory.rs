@@ -1,7 +1,6 @@
 //! Whether a node may start with its data directory, and what the directory has lost.
 //!
-//! The *roster* lists the members of a cluster and its certificate authority. A node is *managed* if it has
-//! the settings that `hongyan node` stores.
+//! A node is *managed* if it has the settings that `hongyan node` stores.
 
 use hongyan_config::{App, Config, cluster};
 use hongyan_mesh::trust::Roster;

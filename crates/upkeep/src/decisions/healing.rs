@@ -7,8 +7,8 @@
 use hongyan_core::log::Vector;
 use std::time::Duration;
 
-/// After each refill, the node numbers its *items* (the units of replication) anew, in a new *epoch*. A
-/// cluster has a limited number of epochs, so a broken disk must not cause many refills.
+/// After each refill, the node begins a new epoch. A cluster has a limited number of epochs, so a broken disk
+/// must not cause many refills.
 const MIN_REFILL_INTERVAL: Duration = hongyan_core::time::DAY;
 
 /// Why a node's store does not count as a full copy. The text follows the name of the node.

@@ -1,7 +1,5 @@
 //! When a node purges, and how the results of all nodes are reported. `every` is the setting
 //! `retention.purge`: the time between two purges, or zero for no automatic ones.
-//!
-//! A *purge* rewrites the files of a node, so that deleted content is no longer on its disk.
 
 use hongyan_core::{
     model::{NodeId, Timestamp},

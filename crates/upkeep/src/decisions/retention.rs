@@ -1,8 +1,7 @@
 //! How often old items are deleted, and up to which time. `age` is `retention.messages`, where zero means
 //! that messages never expire.
 //!
-//! The store deletes up to a *checkpoint*, which records the time at some position of the log. A fact (a
-//! replicated setting) is *superseded* once a later one has the same key.
+//! The store deletes up to a checkpoint. A fact is *superseded* once a later one has the same key.
 
 use hongyan_core::model::Timestamp;
 use std::time::Duration;

@@ -23,8 +23,8 @@ const MIN_GRACE: Duration = Duration::from_secs(60);
 pub struct Known {
     /// The scheduled backups, newest first. A `Member` is one backup.
     pub members: Vec<Member>,
-    /// The old backups that are not deleted, because they have the last copy of an app (a tenant). The
-    /// node's `apps.toml` may have lost that app by accident.
+    /// The old backups that are not deleted, because they have the last copy of an app. The node's
+    /// `apps.toml` may have lost that app by accident.
     pub with_lost_apps: Vec<PathBuf>,
 }
 

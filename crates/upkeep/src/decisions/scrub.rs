@@ -1,6 +1,5 @@
 //! What a scrub remembers, when the next one is due, and which tables it reads.
 //!
-//! A *scrub* reads the whole store in order to find damage. A *table* is one file of the storage engine.
 //! A *check* is one run over some of the tables. An interrupted scrub continues after the last table that it
 //! has read.
 

@@ -3,7 +3,7 @@
 //! Messages are numbered in the order of their times. A read mark follows the last message that it covers, so
 //! its version vector, which says what was read, is that of the whole log up to that point.
 //!
-//! A *fact* is a setting such as a name or a ban. Facts come last in the log.
+//! Facts come last in the log.
 
 use fjall::{Database, Keyspace, KeyspaceCreateOptions};
 use hongyan_core::{

@@ -1,6 +1,4 @@
 //! What users have reported: the list of messages, and the end of a case.
-//!
-//! A *case* has all reports of one message or person, and a copy of what was reported.
 
 pub(super) mod context;
 pub(super) mod files;

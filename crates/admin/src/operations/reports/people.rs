@@ -1,5 +1,4 @@
-//! The cases of people whom users have reported. A *case* has all reports of one person, each with a copy of
-//! the profile that the reporter saw.
+//! The cases of people whom users have reported.
 
 use super::{
     CasePage, List, ListedReport, MAX_SHOWN, PAGE_BYTES, Person, describe_report, files, json_size, name_of,

@@ -1,10 +1,7 @@
-//! Creates, changes and dismisses hosted groups: groups with an owner, whose texts and permissions are
-//! records. A *record* is a *fact*: a replicated setting with a key. Of two facts with one key, the later
-//! wins.
+//! Creates, changes and dismisses hosted groups. Their texts and permissions are records.
 //!
 //! A `Plan` stores nothing: it collects the writes of one change in `decision`, and its reads do not see
-//! them. `by` is the user who makes the change, or `None` for the back end or an operator. A *notice* is a
-//! message to the group, and a *hint* tells devices that the group has changed.
+//! them. `by` is the user who makes the change, or `None` for the back end or an operator.
 //!
 //! The *generation* of a group is the time at which the previous group with its id was dismissed (ended). It
 //! is part of the keys of the group's records. The key of the name has no generation, so the name has to be

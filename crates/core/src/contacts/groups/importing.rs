@@ -1,12 +1,12 @@
-//! Imports a *hosted* group (one with an owner and managers) from another service.
+//! Imports a hosted group from another service.
 //!
 //! An import can be repeated. It then *withdraws* what the other service no longer has, but leaves alone what
 //! was changed *here*, on this service. Imported facts are recognised by their artificial times, which go up
 //! to [`Fact::IMPORTED_UNTIL`].
 //!
-//! A *fact* is a replicated setting. Of two with the same key, the later one wins, so a change here wins over
-//! an import. A group's *records* are facts with names, such as `OWNER`. The record of a role holds an
-//! `Appointment`, which ends when its user leaves the group.
+//! Of two facts with the same key, the later one wins, so a change here wins over an import. A group's
+//! records have names, such as `OWNER`. The record of a role holds an `Appointment`, which ends when its user
+//! leaves the group.
 
 use super::{
     ATTRIBUTE, Appointment, CREATED, Created, Edit, Group, MANAGER, OWNER, Permissions, SEPARATOR, TextField,

@@ -1,5 +1,5 @@
-//! How users become members of a hosted group, one that has an owner: by themselves, with the group's secret
-//! link, or by an invitation.
+//! How users become members of a hosted group: by themselves, with the group's secret link, or by an
+//! invitation.
 //!
 //! Depending on the group's permissions, a user joins at once, or a request waits: for the *approval* of the
 //! owner or a manager, or for the *consent* of the invited user.

@@ -1,5 +1,5 @@
-//! The link of a hosted group, one that has an owner: a secret with which users who are not members find the
-//! group. An invited user needs no link, see `Group::is_shown_to` in `contacts/requests/lists.rs`.
+//! The link of a hosted group: a secret with which users who are not members find the group. An invited user
+//! needs no link, see `Group::is_shown_to` in `contacts/requests/lists.rs`.
 //!
 //! A member who is removed may still have the link. A record, the *bar*, keeps the links of that time from
 //! working for this user. Its value is the expiry of the newest link at the removal. All links are valid

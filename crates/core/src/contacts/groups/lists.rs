@@ -1,10 +1,8 @@
-//! The hosted groups of an app, and those of a user. A *hosted* group has an owner, so that its members can
-//! manage it.
+//! The hosted groups of an app, and those of a user.
 //!
 //! An app has two lists of its groups, one for each order. An *entry* is a record whose name has the time of
-//! the group's creation and its id. A *record* is a replicated setting (a *fact*) whose key is a table, an
-//! owner and a name. Entries stay after a *dismissal*, the end of a group, and a new group can take the same
-//! id. So a reader checks each entry.
+//! the group's creation and its id. Entries stay after a dismissal, and a new group can take the same id. So
+//! a reader checks each entry.
 
 use super::{CREATED, Group, REQUESTED, Text, key_of, text_of};
 use crate::{
@@ -39,9 +37,6 @@ pub(super) fn entries(group: &GroupKey, time: Timestamp) -> [FactKey; 2] {
 }
 
 /// The hosted groups of an app, by the time of their creation.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn of_app(view: View<'_>, app: &str, wanted: &Wanted) -> StoreResult<Page<Group>> {
     let owner = UserKey::of_app(app);
     let prefix = match wanted.order {
@@ -102,9 +97,6 @@ fn joined(view: View<'_>, user: &UserKey) -> StoreResult<Vec<(GroupKey, Timestam
 }
 
 /// The hosted groups of a user, and when the user has joined them.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn of_user(view: View<'_>, user: &UserKey) -> StoreResult<Vec<(GroupKey, Timestamp)>> {
     let mut groups = joined(view, user)?;
 
@@ -144,9 +136,6 @@ pub(in crate::contacts) fn with_requests(
 
 /// The texts that a user has written for current and former groups: the id of the group, the name of the
 /// text, and the text.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn texts_by(view: View<'_>, user: &UserKey) -> StoreResult<Vec<(Arc<str>, String, Text)>> {
     let memberships = view.store.groups(user, usize::MAX)?;
     let mut texts = Vec::new();

@@ -1,4 +1,4 @@
-//! What members have in a hosted group, one that has an owner, and how they leave it.
+//! What members have in a hosted group, and how they leave it.
 //!
 //! A member has a nickname, a private *remark* as a name for the group, and a list of the members whom he or
 //! she follows.
@@ -7,8 +7,7 @@
 //! from an earlier term are ignored when they are read.
 //!
 //! A *link* lets users join the group. To *bar* a removed user is to keep the current links from working for
-//! that user. A *hint* makes devices read the group again. A *notice* is a message that tells the members of
-//! a change.
+//! that user.
 //!
 //! A `Plan` collects the writes of one change, and its reads do not see those writes. `Plan::by` is the user
 //! who makes the change, or `None` for the back end or an operator.
@@ -83,9 +82,6 @@ impl MemberDetails {
     }
 
     /// The details of a member.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub fn read(view: View<'_>, group: &GroupKey, user: &UserKey) -> StoreResult<Self> {
         let Some(details) = records::get::<Self>(view, Table::GROUP_MEMBERS, user, group.key.id())? else {
             return Ok(Self::default());
@@ -106,9 +102,6 @@ impl MemberDetails {
 
 impl Group {
     /// A user's own name for the group. Empty if there is none.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub fn remark(&self, view: View<'_>, user: &UserKey) -> StoreResult<Arc<str>> {
         let fact = read::member_setting(view, &self.key, MemberSetting::Remark, user.id())?;
         Ok(fact.and_then(|fact| fact.text().cloned()).unwrap_or_default())
@@ -121,9 +114,6 @@ fn follows_key(group: &GroupKey, user: &UserKey) -> FactKey {
 
 /// The members whose messages notify a user in spite of do-not-disturb, and since when. A member who leaves
 /// is no longer followed.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn follows(
     view: View<'_>,
     group: &GroupKey,

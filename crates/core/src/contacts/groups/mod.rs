@@ -1,20 +1,18 @@
 //! Hosted groups: groups with an owner, managers and permissions, so that their members can manage them. They
 //! are ordinary groups that also have records in [`Table::HOSTED_GROUPS`].
 //!
-//! A *fact* is a replicated setting. Of two facts with the same key, the later one wins. A *record* is a fact
-//! whose key is a table, here a group's id, and a name. This file reads a `Group` from its records. It also
-//! has the helpers of `Plan`, which collects the writes of one change, and its *hints*: they tell devices to
-//! read something again. A group's *requests* are its applications and invitations. (The type `Request` is a
-//! call of the state machine.)
+//! This file reads a `Group` from its records. It also has the helpers of `Plan`, which collects the writes
+//! and the hints of one change. A group's *requests* are its applications and invitations. (The type
+//! `Request` is a call of the state machine.)
 //!
 //! Invariant: a hosted group with members has exactly one owner, who is a member. [`Group::read`] derives the
 //! owner, so this holds for every set of facts, whichever nodes have written them. If the appointed owner has
 //! left or is no longer *active* (removed or deactivated), a *successor* is the owner: a manager, or else a
 //! member.
 //!
-//! An id can be used again after a *dismissal*, the end of a group. The names of a group's records therefore
-//! begin with its *generation*: the time of the last dismissal before it was created. A node that does not
-//! know of a dismissal yet changes only the earlier group.
+//! An id can be used again after a dismissal. The names of a group's records therefore begin with its
+//! *generation*: the time of the last dismissal before it was created. A node that does not know of a
+//! dismissal yet changes only the earlier group.
 
 mod editing;
 mod importing;
@@ -130,9 +128,6 @@ fn marker(group: &GroupKey, name: &str) -> FactKey {
 }
 
 /// The keys of the records that dismissed groups with this id have left.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn former_records(view: View<'_>, group: &GroupKey) -> StoreResult<Vec<FactKey>> {
     let current = read::dismissed(view, group)?.0;
     let is_former = |name: &Arc<str>| {
@@ -145,15 +140,12 @@ pub fn former_records(view: View<'_>, group: &GroupKey) -> StoreResult<Vec<FactK
 }
 
 /// Whether an id belongs or has belonged to a hosted group.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn was_hosted(view: View<'_>, group: &GroupKey) -> StoreResult<bool> {
     Ok(view.store.fact(&marker(group, HOSTED))?.is_some())
 }
 
-/// Fails if the group has a *subject*: the back end has made it for one thing, such as an article or a
-/// ticket. Such a group must not be hosted, because users can find and join a hosted group.
+/// Fails if the group has a subject: the back end has made it for one thing, such as an article or a ticket.
+/// Such a group must not be hosted, because users can find and join a hosted group.
 fn check_without_subject(view: View<'_>, group: &GroupKey) -> Result<(), Refused> {
     match read::subject(view, group)? {
         Some(_) => Err(Refused::NotAllowed("a group with a subject cannot have an owner")),
@@ -191,9 +183,6 @@ fn clear_erased_texts(view: View<'_>, app: &str, records: &mut BTreeMap<Arc<str>
 
 impl Group {
     /// Reads a group. `None` if it is not hosted.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub fn read(view: View<'_>, key: &GroupKey) -> StoreResult<Option<Self>> {
         let generation = read::dismissed(view, key)?;
         let mut records = read_records(view, key, generation)?;
@@ -370,9 +359,6 @@ impl Group {
     }
 
     /// The role of a user. `None` if the user is not a member.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub fn role(&self, view: View<'_>, user: &str) -> StoreResult<Option<Role>> {
         Ok(view.store.member(self.key.conversation(), user)?.is_member().then(|| self.role_of_member(user)))
     }
@@ -387,9 +373,6 @@ impl Group {
     }
 
     /// The number of its members.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub fn size(&self, view: View<'_>) -> StoreResult<usize> {
         let (members, _) = read::members(view, &self.key, "", usize::MAX)?;
         Ok(members.len())
@@ -548,9 +531,6 @@ impl Plan<'_> {
 
     /// Gives hints after a change that has not written the group's records, such as the removal of a user.
     /// The group may have another owner now, so its approvers are also told to read its requests again.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub fn hint_group(&mut self, key: &GroupKey) -> Result<(), Refused> {
         self.hint_members(key);
         if let Some(group) = Group::read(self.view, key)? {

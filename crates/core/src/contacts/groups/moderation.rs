@@ -1,10 +1,9 @@
 //! The owner and the managers of a group as its moderators. The caller has checked that the app's policy
 //! lets them moderate.
 //!
-//! A *penalty* is a mute or a ban. It is stored as a *fact* (a replicated value with a key, of which the
-//! latest wins) whose value is its end. The app's back end can set the same fact directly. So `penalise` also
-//! writes the end into a separate record, see `author_key`. A running penalty counts as a moderator's only if
-//! both ends are equal.
+//! A *penalty* is a mute or a ban. It is stored as a fact whose value is its end. The app's back end can set
+//! the same fact directly. So `penalise` also writes the end into a separate record, see `author_key`. A
+//! running penalty counts as a moderator's only if both ends are equal.
 //!
 //! A `Plan` collects the writes of one change. Its `by` is the user who makes the change, or `None` for the
 //! back end.

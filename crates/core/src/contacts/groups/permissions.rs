@@ -1,4 +1,4 @@
-//! The roles in a hosted group, which has an owner and managers, and what the group allows each role.
+//! The roles in a hosted group, and what the group allows each role.
 
 use crate::{contacts::plan::encode, log::FactValue};
 use serde::{Deserialize, Serialize};

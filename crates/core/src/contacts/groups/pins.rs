@@ -54,9 +54,6 @@ fn shown(
 
 impl Group {
     /// The pins, newest first, without those whose messages were recalled, erased or have expired.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub fn pins(&self, view: View<'_>) -> StoreResult<Vec<Pin>> {
         let mut pins = Vec::new();
         for pin in self.value::<Vec<Pin>>(PINS).unwrap_or_default() {
@@ -73,9 +70,6 @@ impl Group {
 
 /// The pinned messages that a user sees, newest pin first, after the pin `after`. If `after` is no longer
 /// pinned, the page begins with the newest pin. The page ends once its size exceeds `bytes`.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn pinned_messages(
     view: View<'_>,
     group: &Group,

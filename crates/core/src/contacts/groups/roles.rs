@@ -1,12 +1,11 @@
-//! Appoints the owner and the managers of a hosted group: a group that its members manage themselves.
+//! Appoints the owner and the managers of a hosted group.
 //!
 //! A `Plan` collects the writes of one change. `self.by` is the user who makes it, or `None` for the back
 //! end, which may do what the owner may. Each appointment is a record of the group, and the write with the
 //! later time wins. Imported records have times up to `Fact::IMPORTED_UNTIL`, so any ordinary write beats
 //! them. To *confirm* one is to write it again with the current time, so that no later import changes it.
 //!
-//! The users concerned get a *hint*, which makes their devices read their lists of requests, such as
-//! applications to join, again.
+//! The users concerned get a hint, so that their devices read their lists of requests again.
 
 use super::{
     Group, Keep, MANAGER, OWNER, Role, Who,

@@ -10,9 +10,6 @@
 //! | `Consent` | `Accepted` | `Declined` |
 //!
 //! A withdrawn request is `Expired`. The id of a request is an encoded key in the store.
-//!
-//! A `Plan` collects the writes of one change. A *hint* tells devices that something has changed, and
-//! an *event* tells the back end.
 
 use super::{Request, State, Subject};
 use crate::{
@@ -49,9 +46,6 @@ impl Request {
     }
 
     /// Whether a friend request of `from` waits for the answer of `user`.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub fn awaits_friend(
         view: View<'_>,
         from: &UserKey,

@@ -1,9 +1,8 @@
 //! The lists of friend requests, applications to groups and invitations, newest first.
 //!
-//! An entry of a list is a *record*, a replicated value with an owner and a name. Only its name matters: the
-//! list's prefix, and the *position* of a request. A position has the request's time and its *subject*: the
-//! sender, the user concerned, and the group, in this order. The time is inverted, so ascending names are
-//! newest first.
+//! An entry of a list is a record. Only its name matters: the list's prefix, and the *position* of a request.
+//! A position has the request's time and its *subject*: the sender, the user concerned, and the group, in
+//! this order. The time is inverted, so ascending names are newest first.
 //!
 //! A read stops at the first entry that is too old, so old entries need not be removed. A new request
 //! replaces one with the same subject, and remaining entries of the old one are skipped.
@@ -129,9 +128,6 @@ pub(super) fn invitations(
 impl Group {
     /// Whether a user who is not a member sees the group's name, picture, introduction and size: the user is
     /// invited, or can find the group. `code` is that of a join link, or empty.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub fn is_shown_to(
         &self,
         view: View<'_>,
@@ -149,17 +145,11 @@ impl Group {
 }
 
 /// The requests that a user has sent.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn sent(view: View<'_>, user: &UserKey, wanted: &Wanted, now: Timestamp) -> StoreResult<Page<Listed>> {
     page(view, user, &[List::sent_by(user)], wanted, now)
 }
 
 /// The requests to a user, and those to the groups in which the user approves.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn received(
     view: View<'_>,
     user: &UserKey,

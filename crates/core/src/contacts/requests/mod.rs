@@ -2,9 +2,8 @@
 //! to join).
 //!
 //! The *subject* of a request is its sender, the user concerned, and the group if there is one. In an
-//! application, both users are the same. A request is one *record* of its sender: a replicated value, of
-//! which all nodes keep the version with the latest timestamp. A new request with the same subject replaces
-//! it.
+//! application, both users are the same. A request is one record of its sender. A new request with the same
+//! subject replaces it.
 //!
 //! The [states](State) are ranked. A decision rewrites the record, not with the current time, but one
 //! microsecond later for each rank that the state rises. Of concurrent decisions, all nodes therefore keep
@@ -136,9 +135,6 @@ fn basis(view: View<'_>, group: Option<&Group>, user: &UserKey) -> StoreResult<B
 
 impl Request {
     /// The latest request with a subject.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub fn read(view: View<'_>, subject: &Subject) -> StoreResult<Option<Self>> {
         let Some(fact) = view.store.fact(&subject.key())? else { return Ok(None) };
 
@@ -164,9 +160,6 @@ impl Request {
     }
 
     /// Its state at the time `now`. `group` is its group, if that exists.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub fn state(&self, view: View<'_>, group: Option<&Group>, now: Timestamp) -> StoreResult<State> {
         if !self.stored.state.is_open() {
             return Ok(self.stored.state);
@@ -343,9 +336,6 @@ impl Plan<'_> {
 
     /// Ends the open requests between two users, of whom one has blocked the other. They stay ended after the
     /// block.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub fn end_requests(&mut self, user: &UserKey, other: &UserKey) -> Result<(), Refused> {
         if user == other {
             return Ok(());

@@ -1,4 +1,4 @@
-//! The bytes of an item (an entry of the log, such as a message), as nodes store and exchange them.
+//! The bytes of an item, as nodes store and exchange them.
 //!
 //! An item is encoded as its id, its body, and optional fields. Decoders ignore bytes after the fields that
 //! they know, so a field can be appended while older nodes are still in the cluster.
@@ -21,8 +21,8 @@ const MAX_ATTRIBUTE_KEY: usize = 512;
 /// Bytes that are reserved beyond the content. Enough for most items, so that the vector does not grow.
 const ITEM_OVERHEAD_BYTES: usize = 192;
 
-/// Whether a decoded body fits its id, and has only valid ids and names. Facts (settings) are numbered in a
-/// series of their own, so the id says whether the body has to be a fact.
+/// Whether a decoded body fits its id, and has only valid ids and names. Facts are numbered in a series of
+/// their own, so the id says whether the body has to be a fact.
 pub(super) fn is_valid(id: ItemId, body: &Body) -> bool {
     if body.is_fact() != id.series.facts {
         return false;

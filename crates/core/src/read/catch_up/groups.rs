@@ -1,13 +1,11 @@
 //! Selects the messages of groups that a catch-up sends.
 //!
-//! A *catch-up* sends a device what it lacks when it connects. It considers only what was stored after
-//! `start`, a *checkpoint*: a position in the log, with its time. A device gets only the newest messages that
-//! it lacks of each group. A [`Gap`] tells it to read the others from the history.
+//! A catch-up considers only what was stored after `start`, a checkpoint. A device gets only the newest
+//! messages that it lacks of each group. A [`Gap`] tells it to read the others from the history.
 //!
-//! The history is an index with a *row* for each message. It is sorted by message id, which begins with the
-//! sender's time. So its newest rows miss *late* messages, which were stored long after that time,
-//! and *changes* of old messages: recalls, and amendments such as edits. These have [second
-//! rows](crate::store#terms), which are sorted by the time of storage.
+//! The history is sorted by message id, which begins with the sender's time. So its newest rows miss *late*
+//! messages, which were stored long after that time, and *changes* of old messages: recalls, and amendments
+//! such as edits. These have [second rows](crate::store#terms), which are sorted by the time of storage.
 
 use super::{CatchUp, Gap, GroupLimits, Lacks, ROWS};
 use crate::{

@@ -1,7 +1,6 @@
 //! Decides whether a user may amend a message.
 //!
-//! An *amendment* is an edit, a reaction, a deletion for one user, or a change of the *expansion*: the keys
-//! and values that an application attaches to a message. A deletion for one user is called *personal*.
+//! A deletion for one user is called *personal*.
 //!
 //! Users change only messages that they see, and only where they may write. Only the sender edits. The back
 //! end, which calls the server API in a user's name, can *lock* a message. Clients can then only react to it,
@@ -100,9 +99,6 @@ pub struct Target {
 
 /// Finds the message that `by` wants to amend. The server API also finds messages that this user does not
 /// see.
-///
-/// # Errors
-/// If the store cannot be read.
 pub fn target(
     view: View<'_>,
     caller: Caller,

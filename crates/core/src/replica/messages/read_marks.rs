@@ -1,8 +1,7 @@
-//! Marks conversations as read. A *read mark* says how far a user has read. In a private conversation, it is
-//! also a *receipt* for the other user.
+//! Marks conversations as read. In a private conversation, a read mark is also a *receipt* for the other
+//! user.
 //!
-//! A user can also flag a conversation as unread, which is stored as a *fact* (a replicated setting). A read
-//! mark removes that fact.
+//! A user can also flag a conversation as unread, which is stored as a fact. A read mark removes that fact.
 
 use crate::{
     access::MAX_ID_AHEAD,
@@ -42,7 +41,7 @@ impl Replica {
         }
 
         // `upto` is a version vector of the messages that were read, and the client can send any. Drop its
-        // entries for unknown epochs (periods of a node's item numbers), which would only take space.
+        // entries for unknown epochs, which would only take space.
         mark.upto.retain_known(self.writer.accepted());
 
         mark.at = self.clock.tick(turn.now);

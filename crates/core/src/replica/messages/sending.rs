@@ -1,15 +1,13 @@
 //! Sends and recalls messages. [`Replica::refusal`] decides for both whether the user may write to the
 //! conversation.
 //!
-//! The *caller* is a client's session or the server API, which the app's *back end* calls. The replica does
-//! no I/O. A request that needs the store returns `Attempt::NeedsLookup`, and runs again with the result, a
-//! `MessageState`. A `Turn` has the current time, and collects the effects.
+//! The *caller* is a client's session or the server API. The replica does no I/O. A request that needs the
+//! store returns `Attempt::NeedsLookup`, and runs again with the result, a `MessageState`.
 //!
 //! A message has two times: the one in its id, which the sender chooses, and `at`, which it gets here when it
-//! passes the checks. It then goes to `writer`, which stores it. A *status message*, such as a typing
-//! indicator, is not stored: it goes straight to the peers, and to the *live* sessions (those that have
-//! caught up). A *streamed message* reaches its readers in pieces, and is stored when a send with the same id
-//! ends it.
+//! passes the checks. It then goes to `writer`, which stores it. A status message is not stored: it goes
+//! straight to the peers, and to the live sessions. A *streamed message* reaches its readers in pieces, and
+//! is stored when a send with the same id ends it.
 //!
 //! Invariant: a repeated message is answered like the original, and is not stored again on a node that has
 //! it, unless it completes an abandoned streamed message.

@@ -301,8 +301,7 @@ impl Replica {
             && user.in_group(id, stream.conversation).is_some_and(|reader| reader.sees_message(head))
     }
 
-    /// Sends a piece to its readers' *live* sessions, those that have caught up, except for that of the
-    /// writer.
+    /// Sends a piece to its readers' live sessions, except for that of the writer.
     fn show_piece(&self, turn: &mut Turn, piece: Piece, writer: Caller) {
         let Some(stream) = self.streams.open.get(&piece.id) else { return };
         let mut users: Vec<_> = self.sessions.members(stream.conversation).collect();

@@ -1,9 +1,6 @@
 //! Runs the reads of the store that the state machine has asked for. It is called on other threads.
 //!
-//! The *log* holds *items*, the units of replication. A *fact* is an item with a setting: a key, a time and a
-//! value, which is `None` after a removal. A *stream* sends the log to another node. A *catch-up* sends a
-//! device what its *cursor*, a version vector, does not cover. A `View` is the store up to the log position
-//! `view.end`.
+//! A *stream* sends the log to another node. A `View` is the store up to the log position `view.end`.
 
 use super::{
     Admission, Closing, ClosingRoom, Found, MessageState, Opened, Query, Resume, RoomsPage, StreamPage,
@@ -316,8 +313,8 @@ fn stream(view: View<'_>, after: StreamStart) -> Result<StreamPage> {
 /// For each key of a group's dismissal, puts the keys of the records of that group's final dismissals at the
 /// front of `keys`. The state machine then applies those records before it resumes delivery to the members.
 ///
-/// A *dismissal* ends a group. A *final* one also ends earlier memberships that its node did not know, and is
-/// kept in a separate fact, its *record*. See `log::dismissal`.
+/// A final dismissal also ends earlier memberships that its node did not know, and is kept in a separate
+/// record. See `log::dismissal`.
 fn prepend_final_dismissals(view: View<'_>, keys: &mut Vec<FactKey>) -> Result<()> {
     let mut records = Vec::new();
     for key in &*keys {

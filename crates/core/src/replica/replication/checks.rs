@@ -1,9 +1,7 @@
 //! Checks the version vectors and item numbers that peers send.
 //!
-//! A node numbers its items in *series*. An *epoch* is a period in which it does so without a break, and has
-//! two series: one for facts, and one for all other items. An epoch is named by the second in which it began,
-//! and item numbers continue from the time of the node's start, in microseconds. A wrong clock therefore
-//! shows in both values.
+//! An epoch is named by the second in which it began, and item numbers continue from the time of the node's
+//! start, in microseconds. A wrong clock therefore shows in both values.
 //!
 //! Every epoch takes an entry in all version vectors for good, so the number of new ones is limited too.
 

@@ -1,9 +1,7 @@
-//! Requests items (entries of the replicated log) from other peers if their author, the node that has
-//! numbered them, does not deliver them.
+//! Requests items from other peers if their author does not deliver them.
 //!
-//! A *series* is a sequence of items that one author has numbered. Peers report what they have on disk, which
-//! shows the series of which this node lacks items. A series that makes no progress for [`STALLED`] is
-//! requested from the peer with the best [`Offer`].
+//! Peers report what they have on disk, which shows the series of which this node lacks items. A series that
+//! makes no progress for [`STALLED`] is requested from the peer with the best [`Offer`].
 
 use super::{Replication, Source, Turn, Writer};
 use crate::{
@@ -58,8 +56,8 @@ impl Replication {
     fn best_offers(&self, received: &Vector) -> BTreeMap<Series, Offer> {
         let mut offers: BTreeMap<Series, Offer> = BTreeMap::new();
         for (peer, link) in &self.links {
-            // Facts (items with a key) need no request, because every peer sends those of all authors. Of the
-            // nodes that share a store, only the responsible one requests.
+            // Facts need no request, because every peer sends those of all authors. Of the nodes that share a
+            // store, only the responsible one requests.
             let is_missing = |item: &ItemId| {
                 let Series { node: author, facts, .. } = item.series;
                 !facts && author != *peer && !received.covers(*item) && self.is_responsible(author, *peer)

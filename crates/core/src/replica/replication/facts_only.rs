@@ -1,9 +1,9 @@
-//! What a node requests while its store refuses messages: only *facts*, the items with settings such as bans.
+//! What a node requests while its store refuses messages: only facts.
 //!
 //! A peer sends its items in a *stream*, and only a *window* of them before they are stored. Messages that
 //! the node does not store would fill that window, and hold back the bans behind them. The node therefore
-//! ends all streams, and asks each peer for a *series* (sequence of items) that is empty. Like every stream,
-//! the resulting one still contains the facts of all nodes.
+//! ends all streams, and asks each peer for a series that is empty. Like every stream, the resulting one
+//! still contains the facts of all nodes.
 
 use super::{Fault, Replication, Source, Turn, WINDOW_BYTES, WINDOW_ITEMS, Writer};
 use crate::{log::Series, model::NodeId};

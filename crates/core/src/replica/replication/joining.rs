@@ -5,7 +5,7 @@
 //!
 //! A node numbers the items that it writes, and a vector holds only the highest number of each series. If the
 //! disk has lost some of the node's own items, higher numbers would hide the loss. A node whose disk may have
-//! lost some therefore begins a new *epoch*, with new series of numbers.
+//! lost some therefore begins a new epoch.
 
 use super::{Fault, Link, Replication, Turn, Writer};
 use crate::{

@@ -3,10 +3,8 @@
 //! A peer sends only a limited number of items before they are reported as stored, so a report lets it send
 //! more. Some answers to clients also wait until a peer reports that it has a second copy.
 //!
-//! An *item* is an entry of the log, and a *fact* is an item with a setting. Each node numbers its items in
-//! ascending order, in *series*, with facts in series of their own. So a *vector*, the highest number of each
-//! series, tells what a node has. A node is *complete* once it has caught up with the cluster. It *refuses*
-//! messages while its store is full.
+//! A node is *complete* once it has caught up with the cluster. It *refuses* messages while its store is
+//! full.
 //!
 //! Nodes that share a store also send each other their *commits*: what they have just written to it. This
 //! saves the others a read of the store.

@@ -1,9 +1,5 @@
 //! A replication stream: the items of the log that one peer has requested from this node.
 //!
-//! An *item* is the unit of replication, and its *author* is the node that accepted it. A *fact* is an item
-//! with a setting, such as a ban. A *series* is a sequence of item numbers of one author, either for facts or
-//! for all other items. A `Vector` has the highest number of each series, and *covers* the items up to it.
-//!
 //! A stream carries the facts of all nodes. In addition, it carries either this node's own items, or the
 //! series of other authors that the peer has named.
 //!

@@ -1,9 +1,5 @@
 //! Decides when a request is answered: once its item is on disk, and on other nodes if that is required.
 //!
-//! An *item* is the entry of the replicated log that a request causes. A peer is *linked* while it is
-//! connected. A `Turn` is one batch of inputs: it collects the effects, and `turn.steady` is its monotonic
-//! time.
-//!
 //! An answer waits first in `storing`, for the local disk, and then in `replicating`, for the reports of
 //! peers. It leaves as an [`Effect::Reply`].
 //!
@@ -11,8 +7,8 @@
 //!
 //! * With `replicated`, every answer waits until one peer has the item, as long as a linked peer can store
 //!   it soon. This wait has no timeout: the link of a frozen peer ends, and a hanging disk is reported.
-//! * The answer for a *fact* (a setting, such as a ban) or an imported message waits until all linked peers
-//!   have it, but at most for [`FACT_TIMEOUT`].
+//! * The answer for a fact or an imported message waits until all linked peers have it, but at most for
+//!   [`FACT_TIMEOUT`].
 //!
 //! Invariant: no request is answered as accepted before its item is on the local disk.
 

@@ -2,10 +2,6 @@
 //!
 //! A request either writes an item, and is answered when that is stored, or is answered at once from memory.
 //! Messages and recalls continue in `messages::sending`, and read marks in `messages::read_marks`.
-//!
-//! An *item* is an entry of the replicated log. A *fact* is an item that sets a key: of two facts with one
-//! key, the one with the later time wins. A `Turn` has the time of the current batch of inputs, and collects
-//! its effects. A *feature level* says which kinds of data all nodes can read.
 
 use super::{AmendRequest, Attempt, CallRequest};
 use crate::{

@@ -1,7 +1,7 @@
 //! Which messages a chatroom accepts, and which sessions on this node get them.
 //!
-//! A room accepts a limited number of messages per second. An app can give a *class* of messages (a type of
-//! content, such as `RC:TxtMsg`) a high or a low [`Priority`].
+//! A room accepts a limited number of messages per second. An app can give a class of messages a high or a
+//! low [`Priority`].
 //!
 //! `now` is the wall time here, not the steady time: the rate is counted in the same seconds as the
 //! timestamps of messages from other nodes.

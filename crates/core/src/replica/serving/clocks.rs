@@ -5,8 +5,7 @@
 //! it had expected, and writes nothing. A difference of up to 5 s is no jump, and is adopted at once.
 //!
 //! The node's *timestamps* come from neither directly, but from its hybrid logical clock, `Replica::clock`.
-//! That never goes back, and *follows* the timestamps of peers: it moves past them. A *turn* is one batch of
-//! inputs, which all have the same time.
+//! That never goes back, and *follows* the timestamps of peers: it moves past them.
 //!
 //! | the jump | the node |
 //! | --- | --- |

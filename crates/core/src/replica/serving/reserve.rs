@@ -2,13 +2,12 @@
 //!
 //! The *reserve* is the space that a store keeps after it has stopped taking messages.
 //!
-//! An *item* is the unit of replication, such as a message. The node accepts new items that take something
-//! away: bans, revocations, deletions, and *erasures* of a user's data. It also accepts most *records* (facts
-//! in a feature's table) that no client can cause. It refuses messages and everything else that adds data.
+//! The node accepts new items that take something away: bans, revocations, deletions, and erasures. It also
+//! accepts most records that no client can cause. It refuses messages and everything else that adds data.
 //! Removals that clients can request share an allowance, so that no client can use up the reserve.
 //!
-//! The *facts* (items with settings) of other nodes are all stored, because a node must store them in order
-//! and can skip none. The messages of other nodes wait (`replication/facts_only.rs`).
+//! The facts of other nodes are all stored, because a node must store them in order and can skip none. The
+//! messages of other nodes wait (`replication/facts_only.rs`).
 
 use crate::{
     log::{Body, Fact, FactKey, FactValue, GroupSetting, MemberSetting, Table},

@@ -1,15 +1,11 @@
 //! Begins and ends the suspension of a node, and knows which nodes do the work of those in trouble.
 //!
-//! A *suspended* node has started, but serves nobody: it ends all sessions, and accepts no items (messages,
-//! settings and other entries of the log). It still exchanges items with its peers. [`serving`](super)
-//! decides when.
+//! A suspended node has started, but serves nobody: it ends all sessions, and accepts no items. It still
+//! exchanges items with its peers. [`serving`](super) decides when.
 //!
-//! A *fact* is an item with a setting. A *revocation* is a fact that ends access or deletes data, such as a
-//! ban or the *erasure* of a user's data. A *turn* is the handling of one batch of inputs.
-//!
-//! A node's timestamps never fall, so it has *future timestamps* if its clock was ahead and has been set
-//! back. Their *lead* is how far they are ahead of the clock. Its peers *follow* them if their own timestamps
-//! are as far ahead.
+//! A node's timestamps never fall, so it has future timestamps if its clock was ahead and has been set back.
+//! Their *lead* is how far they are ahead of the clock. Its peers *follow* them if their own timestamps are
+//! as far ahead.
 
 use super::{Evidence, is_confirmed};
 use crate::{

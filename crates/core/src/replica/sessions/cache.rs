@@ -1,15 +1,15 @@
 //! Keeps what is cached of connected users up to date: their groups, read marks and permissions.
 //!
-//! A *fact* is a replicated setting with a key, such as a block or a mute. Facts can arrive out of order, so
-//! nothing here assumes that one is the latest with its key. A fact never grants a permission to send. It
-//! only drops the cached one (`check_again`), which is read again when it is needed.
+//! Facts can arrive out of order, so nothing here assumes that one is the latest with its key. A fact never
+//! grants a permission to send. It only drops the cached one (`check_again`), which is read again when it is
+//! needed.
 //!
 //! The cache has a user's current groups and the most recently left ones. It *may be wrong* if a join arrives
 //! that is so old that its leave may not be cached, or if a read has missed a dismissal. The user's sessions
 //! are then ended, which drops the cache.
 //!
-//! A *dismissal* ends a group. A *final* one also ends the earlier memberships that the dismissing node did
-//! not know, see `log::dismissal`. A *hint* tells devices to read something again.
+//! A final dismissal also ends the earlier memberships that the dismissing node did not know, see
+//! `log::dismissal`.
 
 use super::Sessions;
 use crate::{

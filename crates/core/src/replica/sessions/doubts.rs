@@ -4,9 +4,8 @@
 //! the store has shown that it was not lifted since. Until then, the user is *in doubt* and gets nothing. If
 //! the ban has no effect, the sessions get what they have missed.
 //!
-//! A ban is a *fact*: an *item* (entry) of the log with a setting, of which the latest one per key wins.
-//! Other facts cause doubt too, such as the dismissal of a group or a change of the user's app. Only the
-//! items of chatrooms are kept here. Sessions catch up on the other items from the store.
+//! Facts other than bans cause doubt too, such as the dismissal of a group or a change of the user's app.
+//! Only the items of chatrooms are kept here. Sessions catch up on the other items from the store.
 
 use super::Sessions;
 use crate::{

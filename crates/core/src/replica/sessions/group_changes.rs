@@ -1,9 +1,7 @@
-//! Tells the connected members of a group that its name, subject (what it is about), members or mutes have
-//! changed.
+//! Tells the connected members of a group that its name, subject, members or mutes have changed.
 //!
-//! The changes are derived from the stored *facts*, the replicated settings and memberships, so it does not
-//! matter who has made a change, or at which node. An announcement names only the group, and not what has
-//! changed.
+//! The changes are derived from the stored facts, so it does not matter who has made a change, or at which
+//! node. An announcement names only the group, and not what has changed.
 
 use super::Sessions;
 use crate::{
@@ -81,7 +79,7 @@ fn changed_group(body: &Body) -> Option<GroupKey> {
             | FactKey::Member(MemberSetting::Muted | MemberSetting::MuteExempt, group, _),
             _,
         ) => Some(group.clone()),
-        // A *hint* is a fact that only signals a change. This one says that a discussion has another admin.
+        // This hint says that a discussion has another admin.
         Body::Fact(key @ FactKey::Record(Table::HINTS, id, _), _)
             if *key == Hint::admin_changed(id.clone()) =>
         {

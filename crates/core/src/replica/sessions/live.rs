@@ -3,11 +3,6 @@
 //! [`Sessions::push`] sends the entries of a batch, and [`Sessions::finish`] one cursor for each session that
 //! got some. When a client acknowledges a private message, its sender gets a delivery report.
 //!
-//! A session is *live* once it has caught up. An *entry* is what it delivers, such as a message, and
-//! its *cursor* is the version vector of what the device has. A user is *in doubt*, and gets nothing, while
-//! the node checks a ban. An *item* is an element of the node's log. A `Turn` collects the effects of a batch
-//! of inputs.
-//!
 //! `Session::known` is what the device had when it connected. It can be ahead of this node's log, if the
 //! device comes from another node. Such items are not sent again, and the cursors sent here include `known`.
 

@@ -1,9 +1,8 @@
 //! Tells connected users that they may have gained or lost the right to write to a conversation. Their
 //! clients then ask what applies.
 //!
-//! The changes are derived from the stored memberships and *facts* (replicated settings, such as mutes), so
-//! it does not matter who has made a change, or at which node. One user's block of another is never
-//! announced.
+//! The changes are derived from the stored memberships and facts, so it does not matter who has made a
+//! change, or at which node. One user's block of another is never announced.
 
 use super::Sessions;
 use crate::{

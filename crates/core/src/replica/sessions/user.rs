@@ -1,7 +1,7 @@
 //! What is cached of a user who is connected to this node: groups, permissions to send, and read marks.
 //!
 //! The cache lets the node send and deliver most messages without a read of the store. It is dropped with the
-//! user's last session. A *read mark* says how far the user has read a conversation.
+//! user's last session.
 //!
 //! Joins and leaves can arrive in any order, and their times decide who is a member. The cache has all
 //! current groups, but only the most recently left ones. `others_left` is the time up to which leaves may be
@@ -61,7 +61,7 @@ pub(in crate::replica) struct User {
 /// How far a conversation was read.
 #[derive(Debug, Default)]
 struct Read {
-    /// Covers the items (entries of the log) that were read.
+    /// Covers the items that were read.
     upto: Vector,
     /// The highest id of a message that was read.
     newest: Option<MessageId>,

@@ -1,9 +1,7 @@
 //! Decides when a node begins a new epoch.
 //!
-//! An *epoch* is a period in which a node numbers its items without losing any. It has two *series* of
-//! numbers: one for facts, and one for other items. It is named by the second in which the node started, or
-//! by a later one if that is taken. Numbers are comparable with times: after a start, they jump to the time
-//! of the start in microseconds.
+//! An epoch is named by the second in which the node started, or by a later one if that is taken. Numbers are
+//! comparable with times: after a start, they jump to the time of the start in microseconds.
 //!
 //! A node should continue a series only if its disk has everything that it has ever written there. Otherwise,
 //! the nodes would have different items up to the same number, and version vectors could not tell them apart.

@@ -1,6 +1,4 @@
-//! The rows of amendments: items that change a message, such as edits and reactions. An *item* is an entry of
-//! the log, and a *row* describes it in an index. A *second row* is sorted by the time of storage instead of
-//! the message id. An *inbox* is the index of one user's items.
+//! The rows of amendments.
 //!
 //! | row | for |
 //! | --- | --- |
@@ -14,9 +12,8 @@ use crate::{
     store::{Result, Row, Seq, What},
 };
 
-/// The *homes* of an amendment: the conversation ids under which it has a row by message. A change of
-/// the *expansion*, the keys and values that an application attaches to a message, has a further home for its
-/// whole app, where it is found by the message id alone.
+/// The *homes* of an amendment: the conversation ids under which it has a row by message. A change of the
+/// expansion has a further home for its whole app, where it is found by the message id alone.
 fn homes(amendment: &Amendment, concerned: &Concerned) -> impl Iterator<Item = ConversationId> {
     let home = match amendment.change {
         Amend::Hide => concerned.conversation.hidden(concerned.user),

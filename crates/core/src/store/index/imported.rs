@@ -1,13 +1,11 @@
 //! The rows of imported messages.
 //!
 //! Their rows in `history` are under [`ConversationId::imported`](crate::model::ConversationId::imported), so
-//! that unread counts and catch-ups do not read them. They get no *second rows*, the additional rows by the
-//! time of storage that only those reads need.
+//! that unread counts and catch-ups do not read them. They get no second rows, which only those reads need.
 //!
 //! A message that is imported several times has *copies*. A message id begins with a time, which can differ
-//! between them. They share the *old id*, which the message had in the other service. A *note* (a key and a
-//! position in the log) maps the old id to the position of the last copy. A copy that is imported as recalled
-//! acts as a recall: it erases the other copies.
+//! between them. They share the old id. A note maps the old id to the position of the last copy. A copy that
+//! is imported as recalled acts as a recall: it erases the other copies.
 //!
 //! `about` has the message id, the conversation and the sender that an item concerns.
 

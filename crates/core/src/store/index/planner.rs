@@ -1,15 +1,10 @@
 //! The rows that each kind of item adds or changes.
 //!
-//! An *item* is an entry of the log, at the position `seq`: a message, a recall, an amendment (such as an
-//! edit), a read mark, or a *fact*, which is a setting whose latest value wins. A *row* describes an item in
-//! the *history* of a conversation or the *inbox* of a user. A *note* maps a key to a number, usually a
-//! `seq`. A *checkpoint* records the time at some position of the log. Items of different nodes arrive in any
-//! order.
+//! Items of different nodes arrive in any order.
 //!
 //! A recall *erases* the content of its message, which is then *blank*. The *marks* of a recall say how
-//! clients show it. A blank message can arrive before its recall, which is then *awaited*. A *second row*
-//! sorts a recall, an amendment or a late message by the time of storage, see the [terms](crate::store#terms)
-//! of the store. The history is otherwise sorted by message id, which begins with the sender's time.
+//! clients show it. A blank message can arrive before its recall, which is then *awaited*. See also the
+//! [terms](crate::store#terms) of the store.
 //!
 //! Invariant: an item sees the earlier items of its batch as if they were in the tables already.
 

@@ -1,8 +1,8 @@
 //! The tables of [`MemoryStore`](super::MemoryStore). The head of `store/mod.rs` describes each table.
 //!
-//! `log` has the *items*, such as messages, by their position `Seq`. A *row* is an index entry for an item.
-//! The tables are written by applying `Change`s. Only `names`, `current` and `former` have no change of their
-//! own: they are derived here. `summaries` is written by the store itself.
+//! `log` has the items by their position. The tables are written by applying `Change`s. Only `names`,
+//! `current` and `former` have no change of their own: they are derived here. `summaries` is written by the
+//! store itself.
 
 use crate::{
     log::{Changes, Fact, FactKey, Item, Membership, RecallKey},

@@ -1,5 +1,4 @@
-//! Encodes amendments and their results. An *amendment* changes a message after it was sent: an edit, a
-//! reaction, keys of its *expansion* (a map that apps attach to it), or hiding it.
+//! Encodes amendments and their results.
 
 use super::object::{Object, list};
 use hongyan_core::{

@@ -1,8 +1,6 @@
 //! Encodes messages, and the frames of entries.
 //!
-//! An *entry* is what a device receives in order and acknowledges: an item of the log (a message, a read
-//! mark, a recall or an amendment), or a gap that stands for skipped messages. The `viewer` is the user who
-//! gets it.
+//! The `viewer` is the user who gets an entry.
 
 use super::{amendments, object::Object};
 use hongyan_core::{
@@ -33,8 +31,7 @@ pub(super) fn stored<'a>(out: &'a mut Vec<u8>, item: &Item, viewer: &UserKey) ->
     Some(object)
 }
 
-/// A message that is not stored: a status message such as a typing indicator, or the *head* of a streamed
-/// message, which is the message without its text.
+/// A message that is not stored: a status message, or the head of a streamed message.
 pub(super) fn unstored(out: &mut Vec<u8>, sent: &Message, id: MessageId, viewer: &UserKey) {
     let mut object = message(out, sent, id, viewer);
     origin(&mut object, sent.origin());

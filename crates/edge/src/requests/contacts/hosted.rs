@@ -1,5 +1,4 @@
-//! Answers the requests about *hosted* groups: groups with an owner and managers, so that their members can
-//! manage them.
+//! Answers the requests about hosted groups.
 //!
 //! [`Asker`] is the session that asks, `me` its user, and `target` the id of a group. The rules are in
 //! [`hongyan_core::contacts::groups`]; this file converts the fields of requests and builds the responses.

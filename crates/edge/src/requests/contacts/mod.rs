@@ -1,8 +1,8 @@
 //! Answers the requests about profiles, friends and hosted groups. [`hongyan_core::contacts`] has their
 //! rules.
 //!
-//! A *hosted* group has an owner and managers, so that its members can manage it. A *card* is what one user
-//! sees of another. Each change is made in a [`Plan`], which checks the rules and collects the writes.
+//! A *card* is what one user sees of another. Each change is made in a [`Plan`], which checks the rules and
+//! collects the writes.
 
 pub(crate) mod directory;
 pub(super) mod hosted;

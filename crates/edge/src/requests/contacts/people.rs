@@ -1,7 +1,6 @@
 //! Answers the requests about cards, friends and the directory.
 //!
-//! A *card* is what one user sees of another. A *remark* is a user's private name for a friend.
-//! The *directory* lists all users of an app. [`Asker`] is the session that asks, and `me` its user.
+//! [`Asker`] is the session that asks, and `me` its user.
 
 use super::{
     Asker, Result,

@@ -2,7 +2,7 @@
 //! postcard.
 //!
 //! The command imports the data of another chat service from tables and logs, in *batches* of rows. Each row
-//! gets an [`Outcome`]. To *withdraw* is to undo what an earlier import has made.
+//! gets an [`Outcome`].
 
 mod rows;
 

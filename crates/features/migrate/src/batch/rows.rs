@@ -278,8 +278,8 @@ impl Row for Friend {
     }
 }
 
-/// What makes a group *hosted*: the owner, managers and permissions with which its members manage it. JSON
-/// texts are those of the server API, and can be empty.
+/// What makes a group hosted: its owner, managers and permissions. JSON texts are those of the server API,
+/// and can be empty.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Owner {
     /// The id of the group.

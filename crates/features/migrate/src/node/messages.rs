@@ -1,9 +1,8 @@
 //! Decides what a batch of messages changes.
 //!
-//! A message is identified by its *old id*, which it had in the other service, and its conversation. A recall
-//! is stored as a recalled copy of its message. If the message is not known yet, this copy takes its place,
-//! so the order of the input does not matter. An *early recall* is a record that the back end has recalled a
-//! message before its import.
+//! A message is identified by its old id and its conversation. A recall is stored as a recalled copy of its
+//! message. If the message is not known yet, this copy takes its place, so the order of the input does not
+//! matter. An *early recall* is a record that the back end has recalled a message before its import.
 //!
 //! The *rank* of a row is its position among the messages with the same conversation and millisecond.
 

@@ -1,8 +1,8 @@
 //! What the decisions about all kinds of rows have in common: the rules of a batch, and the plan of its
 //! writes.
 //!
-//! A *fact* is a setting with a key and a value, and the later of two facts wins. Imported facts get times up
-//! to `Fact::IMPORTED_UNTIL`, so they lose against every change that is made in Hongyan.
+//! Imported facts get times up to `Fact::IMPORTED_UNTIL`, so they lose against every change that is made in
+//! Hongyan.
 
 use crate::batch::{Outcome, Settings};
 use hongyan_api_framework::Options;

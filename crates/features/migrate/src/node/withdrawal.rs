@@ -1,8 +1,7 @@
 //! Lists what only imports have made, and decides what withdraws it.
 //!
 //! An import with `--complete` *withdraws* what earlier imports have made and its table lacks: memberships,
-//! friendships and roles. What somebody has changed *here*, in Hongyan, stays. A *hosted* group is one with a
-//! group owner, managers and permissions.
+//! friendships and roles. What somebody has changed *here*, in Hongyan, stays.
 
 use super::{
     Plan, Rules,

@@ -4,7 +4,7 @@
 //! The node that has made an offer decides all its steps, and other nodes forward them to it.
 //!
 //! A *login* is a token that a node has issued to a device. The token's time of issue identifies it among
-//! those of its user. Its replicated *record* lists it as a device.
+//! those of its user. Its record lists it as a device.
 //!
 //! Invariants: a token is handed out only after its record is on disk. Both the node that gets a request and
 //! the one that decides it check again that the login of the first device is still valid.

@@ -92,9 +92,6 @@ fn shorten(devices: &mut Vec<Device>, current: Timestamp) -> usize {
 
 impl SignIn {
     /// All devices of a user, the newest first.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
     pub async fn devices(&self, user: &UserKey) -> Result<Vec<Device>, StoreError> {
         let _alone = self.listers.acquire(user.clone()).await;
         let Logins { current, .. } = self.logins(&self.listing, user).await?;
@@ -111,9 +108,6 @@ impl SignIn {
 
     /// Revokes the token of a device, which ends its sessions and push registrations. Returns `false` if this
     /// node does not know the device. It can be repeated.
-    ///
-    /// # Errors
-    /// If the store fails.
     pub async fn sign_out_device(&self, user: &UserKey, id: &str) -> Result<bool, Refused> {
         let Ok(digest) = u128::from_str_radix(id, 16) else { return Ok(false) };
         let alone = self.writers.acquire(user.clone()).await;

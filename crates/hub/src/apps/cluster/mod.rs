@@ -1,4 +1,4 @@
-//! The apps (tenants) of a node: those that the cluster stores, and those in the node's configuration.
+//! The apps of a node: those that the cluster stores, and those in the node's configuration.
 //!
 //! If both have an app with the same key, the stored one applies. Changing a configured app stores it
 //! in the cluster. Later changes of the configuration are applied to the stored app (`configured.rs`).

@@ -1,9 +1,9 @@
 //! Reads and writes the records in which the cluster stores its apps.
 //!
-//! The cluster stores an app as one *record*: a replicated value, of which only the latest write is kept. To
-//! preserve concurrent changes, each change also stores the whole app under a new name, as a *version*, and
-//! removes the versions that it has read. Several versions thus remain only after concurrent changes, and
-//! loading merges them (`versions.rs`).
+//! The cluster stores an app as one record, of which only the latest write is kept. To preserve concurrent
+//! changes, each change also stores the whole app under a new name, as a *version*, and removes the versions
+//! that it has read. Several versions thus remain only after concurrent changes, and loading merges them
+//! (`versions.rs`).
 
 use super::ClusterApps;
 use crate::apps::{

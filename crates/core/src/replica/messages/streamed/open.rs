@@ -211,8 +211,8 @@ impl Streams {
         }
     }
 
-    /// Returns `true` if the message ends an open stream. Fails if its class (type of content) or its
-    /// receivers differ from those of that stream.
+    /// Returns `true` if the message ends an open stream. Fails if its class or its receivers differ from
+    /// those of that stream.
     pub fn check_end(&self, id: MessageId, out: &Outgoing) -> Result<bool, Refused> {
         let head = self
             .open
