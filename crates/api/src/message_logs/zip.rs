@@ -3,9 +3,9 @@
 //! Source: PKWARE's APPNOTE 6.3.10, sections 4.3 and 4.5.3. Sizes and checksum follow the data. From 4 GiB
 //! on, they have the zip64 form.
 //!
-//! The streaming writer of the `zip` crate (version 6) cannot replace this. It has to choose the form before
-//! the first byte, and Java 17's `ZipInputStream` rejects the zip64 form for a small file. It also fails at
-//! 4 GiB of compressed data, in either form.
+//! `ZipWriter::new_stream` of the `zip` crate (9.10) has to choose the form before the first byte. Without
+//! `large_file`, it fails at 4 GiB, also with `set_auto_large_file`. With it, Java 17's `ZipInputStream`
+//! rejects a small file.
 
 use flate2::{Compression, Crc, write::DeflateEncoder};
 use std::io::Write as _;

@@ -1,5 +1,8 @@
 //! Parses `store.url` like libpq, see <https://www.postgresql.org/docs/current/libpq-connect.html>.
 //!
+//! The parser of `tokio-postgres` (0.7) refuses `sslmode=verify-full`, `sslrootcert` and `sslcert`. It adds
+//! `port=` to the ports instead of replacing them, and ends the login at the first `@`, even in the query.
+//!
 //! Invariant: errors contain no values, because a wrongly written password can end up in any part.
 
 use percent_encoding::percent_decode_str;
