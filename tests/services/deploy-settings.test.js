@@ -44,11 +44,11 @@ test('check names the cause of what cannot work', async (t) => {
   machine.write('file', '');
   for (const [line, cause] of [
     ['node\u00a0= "a"', /hongyan.toml:4: the line contains a no-break space \(U\+00A0\)/],
-    ['```', /left over from Markdown/],
+    ['```', /hongyan.toml:4: .*Settings have the form/],
     ['node ＝ "a"', /a full-width character/],
     ['node = "a\u200b"', /contains an invisible character \(U\+200B\)/],
     ['sessions.idle_timeout = "60s"', /Write only the number/],
-    ['store.url = postgres://me:hunter2@db/chat', /text must be in quotes/],
+    ['store.url = postgres://me:hunter2@db/chat', /must be quoted/],
     ['proxy.trusted = ["nginx"]', /must be a list of IP addresses/],
     ['data = "file/data"', /Not a directory/],
     ['data = "~/data"', /only a shell replaces/],

@@ -33,7 +33,6 @@ mod secret_files;
 mod sections;
 pub mod sign_in;
 mod source;
-mod syntax;
 mod tls;
 mod turn;
 mod typed;

@@ -5,7 +5,8 @@ use super::{
     former::{self, FormerKey},
     keys::{KEYS, Key, similar},
     load::Setting,
-    secret_files, syntax,
+    secret_files,
+    typed::lookalike,
 };
 use crate::{
     app_settings,
@@ -65,7 +66,7 @@ pub(super) fn file(path: &Path) -> Parsed {
                 continue;
             };
             // Further errors of a line are usually consequences of the first one.
-            let why = syntax::explain(&text, span.start, error.message());
+            let why = syntax_error(error, text.get(span.start..).unwrap_or_default());
             let problem = Problem::of_source(origin_of(span), why);
             if parsed.problems.last().is_none_or(|last| last.origin != problem.origin) {
                 parsed.problems.push(problem);
@@ -99,6 +100,14 @@ pub(super) fn file(path: &Path) -> Parsed {
         }
     }
     parsed
+}
+
+/// Describes an error at the start of `rest`. The error's `Display` would quote the line, and with it secrets.
+fn syntax_error(error: &toml::de::Error, rest: &str) -> String {
+    match rest.chars().next().and_then(lookalike) {
+        Some(name) => format!("the line contains {name}. Type it again with ASCII characters"),
+        None => format!("{}. Settings have the form key = 1 or key = \"text\"", error.message().trim()),
+    }
 }
 
 impl Parsed {
@@ -312,4 +321,31 @@ pub(super) fn flags(settings: &[Setting]) -> Parsed {
         origin: Origin::Flag(setting.flag.clone()),
     };
     Parsed { entries: settings.iter().map(entry).collect(), ..Parsed::default() }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_syntax_error_names_its_line_and_shows_no_value() {
+        let directory = tempfile::tempdir().unwrap();
+        let path = directory.path().join("c.toml");
+        for line in [
+            "listen = 127.0.0.1:8080",
+            "secret = hunter2",
+            "secret = “hunter2”",
+            "secret = \"hunter2",
+            "secret: \"hunter2\"",
+            "store.url = postgres://me:hunter2#x@db/chat",
+            "messages = example.com/hook?token=hunter2",
+            "Authorization = Bearer hunter2",
+        ] {
+            std::fs::write(&path, format!("region = \"eu\"\n{line}\n")).unwrap();
+            let problems: String = file(&path).problems.iter().map(ToString::to_string).collect();
+            assert!(problems.contains("c.toml:2: "), "{problems}");
+            assert!(problems.contains("key = \"text\""), "{problems}");
+            assert!(!problems.contains("hunter2"), "{problems}");
+        }
+    }
 }
