@@ -185,7 +185,7 @@ impl<'a> Reader<'a> {
                 let is_of_erased_user = self.is_of_erased_user(recall.id.time()) && !recall.extra.is_empty();
                 self.is_in_time(recall.at) && item.is_for(self.user) && !is_of_erased_user
             }
-            // A personal amendment deletes messages only for its author.
+            // A personal amendment deletes messages only for the user who has made it.
             Body::Amendment(amendment) if amendment.change.is_personal() => amendment.by == *self.user,
             Body::Amendment(amendment) => {
                 self.is_in_time(amendment.sent) && self.is_in_time(amendment.at) && item.is_for(self.user)

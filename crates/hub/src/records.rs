@@ -1,8 +1,6 @@
-//! Reads and writes [records](FactKey::Record): the replicated settings of features such as push and files.
+//! Reads and writes [records](FactKey::Record): the state of features such as push and files.
 //!
-//! A record is a JSON value whose key is a table, an *owner* (whom or what it is about) and a name. It is
-//! stored as a *fact*: of two writes with the same key, the one with the later timestamp wins. A removal is a
-//! fact without a value.
+//! The value of a record is JSON. A removal is a fact without a value.
 
 use super::Hub;
 use hongyan_core::{

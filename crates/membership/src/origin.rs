@@ -1,6 +1,6 @@
 //! Marks a log with the id of its cluster, so that a member never spreads the data of another installation.
 //!
-//! The id is stored twice: as a *record* in the log, and as a *note* beside it, which is not replicated. A
+//! The id is stored twice: as a record in the log, and as a note beside it, which is not replicated. A
 //! store that is still being copied, or was repaired, can lack the record. Repaired files can lack the note
 //! instead.
 

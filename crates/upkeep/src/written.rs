@@ -1,7 +1,7 @@
-//! Records in the data directory how far a node has written to its database. The record is a file with a
+//! Records in the data directory how far a node has written to its database. A file has a
 //! version vector of the node's own items. It is saved every second, so it can lag behind.
 //!
-//! A database can return to an older state, through a restore or a failover. The record lets the node notice
+//! A database can return to an older state, through a restore or a failover. The file lets the node notice
 //! this at its next start, even if it cannot reach the regions that have the lost items. It then begins a new
 //! epoch, so that its items do not get the numbers of the lost ones.
 
@@ -15,14 +15,14 @@ use tracing::debug;
 const LOG: &str = "hongyan::node::written";
 const INTERVAL: Duration = Duration::from_secs(1);
 
-/// The record.
+/// The file, and the vector in it.
 pub struct Written {
     path: PathBuf,
     items: Mutex<Vector>,
 }
 
 impl Written {
-    /// Reads the record. A missing or damaged one is empty. `None` for a node without a database or without a
+    /// Reads the file. A missing or damaged one is empty. `None` for a node without a database or without a
     /// mesh (links to other nodes).
     pub fn load(config: &Config, has_mesh: bool) -> Option<Arc<Self>> {
         if config.store.url.is_empty() || !has_mesh {
@@ -40,14 +40,14 @@ impl Written {
 
     /// Adds what the node has written since the last call.
     pub async fn save(&self, hub: &Hub) {
-        // The node works without the record, for example with a read-only data directory.
+        // The node works without the file, for example with a read-only data directory.
         let _ = self.try_save(hub).await;
     }
 
     async fn try_save(&self, hub: &Hub) -> anyhow::Result<()> {
         let mut items = hub.read(|view| Ok(Vector::clone(&view.end.vector))).await?;
         items.retain(|item| item.series.node == hub.node());
-        // The record never shrinks, even if the database has lost items.
+        // The vector never shrinks, even if the database has lost items.
         items.merge(&self.items());
         if items == self.items() {
             return Ok(());
@@ -65,7 +65,7 @@ impl Written {
         Ok(())
     }
 
-    /// Keeps the record up to date. Never returns.
+    /// Keeps the file up to date. Never returns.
     pub async fn run(self: Arc<Self>, hub: Hub) {
         let job = hub.jobs().register("written_items");
         loop {

@@ -1,6 +1,6 @@
-//! Takes the quote out of a reply whose original was recalled. The erasure of its author counts as a recall.
+//! Takes the quote out of a reply whose original was recalled. The erasure of its sender counts as a recall.
 //!
-//! A reply has a copy of its original in `referMsg`. It names the original in `referMsgUid`, and its author in
+//! A reply has a copy of its original in `referMsg`. It names the original in `referMsgUid`, and its sender in
 //! `referMsgUserId`. Its reader may not have the original, so only the node can tell that it was recalled. A
 //! stored reply keeps its quote, so whatever hands out a stored content calls this module. An edit of a reply
 //! repeats the quote.
@@ -16,7 +16,7 @@ use std::{collections::BTreeMap, sync::Arc};
 
 /// The field of a reply that has the id of its original.
 const ORIGINAL_ID: &str = "referMsgUid";
-/// The field of a reply that has the id of the original's author.
+/// The field of a reply that has the id of the original's sender.
 const AUTHOR_ID: &str = "referMsgUserId";
 /// What replaces the quote: an empty text, and RongCloud's status for a recalled original.
 const RECALLED_QUOTE: &str = r#"{"objName":"RC:TxtMsg","referMsg":{"content":""},"referMsgStatus":2}"#;
@@ -24,7 +24,7 @@ const RECALLED_QUOTE: &str = r#"{"objName":"RC:TxtMsg","referMsg":{"content":""}
 /// The fields of a content as they were written. A `Value` would round long numbers.
 type Fields<'a> = BTreeMap<String, &'a RawValue>;
 
-/// A content that names its original, the original's author, or both.
+/// A content that names its original, the original's sender, or both.
 struct Reply<'a> {
     /// `None` also for the id of another service, which an imported reply has.
     original: Option<MessageId>,

@@ -1,9 +1,9 @@
 //! Who is online, and which node is responsible for a user.
 //!
 //! Each node tells the others which users are connected to it. If two nodes have no link, a third one
-//! forwards this. The *owner* of a user is the node where the user's latest session began. For users who are
-//! offline, rendezvous hashing selects a node. Only the owner sends push notifications. Delivery of messages
-//! does not depend on any of this.
+//! forwards this. The *owner node* of a user is the one where the user's latest session began. For users who
+//! are offline, rendezvous hashing selects a node. Only the owner node sends push notifications. Delivery of
+//! messages does not depend on any of this.
 //!
 //! A node keeps a limited number of users and chatroom members per peer, and believes a peer only about its
 //! own users and those of nodes about which it has asked.

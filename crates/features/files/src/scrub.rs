@@ -23,7 +23,7 @@ const REREAD_EVERY: Duration = hongyan_core::time::DAY;
 
 /// The content of [`DataDirectory::files_scrub`].
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
-struct Record {
+struct State {
     /// The last file that the check has read.
     reached: Option<Id>,
     damaged: BTreeMap<Id, Stamp>,
@@ -31,55 +31,55 @@ struct Record {
 
 pub(super) struct Scrub {
     path: PathBuf,
-    record: Mutex<Record>,
+    state: Mutex<State>,
 }
 
 impl Scrub {
-    /// Without a readable record, the check begins anywhere, and finds the damage again.
+    /// Without a readable state, the check begins anywhere, and finds the damage again.
     pub fn load(data: &Path) -> Self {
         let path = DataDirectory::new(data).files_scrub();
-        let record = serde_json::from_slice(&std::fs::read(&path).unwrap_or_default()).unwrap_or_default();
-        Self { path, record: Mutex::new(record) }
+        let state = serde_json::from_slice(&std::fs::read(&path).unwrap_or_default()).unwrap_or_default();
+        Self { path, state: Mutex::new(state) }
     }
 
     /// The file after which the check continues.
     pub fn reached(&self) -> FileId {
-        self.record.lock().reached.map_or_else(FileId::random, FileId)
+        self.state.lock().reached.map_or_else(FileId::random, FileId)
     }
 
     pub fn reach(&self, id: FileId) {
-        self.record.lock().reached = Some(id.0);
+        self.state.lock().reached = Some(id.0);
     }
 
     pub fn damaged(&self) -> Vec<(FileId, Stamp)> {
-        self.record.lock().damaged.iter().map(|(id, stamp)| (FileId(*id), *stamp)).collect()
+        self.state.lock().damaged.iter().map(|(id, stamp)| (FileId(*id), *stamp)).collect()
     }
 
     /// Records the stamp of a damaged copy. `None`: the copy is good or gone.
     pub fn note(&self, id: FileId, damaged: Option<Stamp>) {
         match damaged {
-            Some(stamp) => self.record.lock().damaged.insert(id.0, stamp),
-            None => self.record.lock().damaged.remove(&id.0),
+            Some(stamp) => self.state.lock().damaged.insert(id.0, stamp),
+            None => self.state.lock().damaged.remove(&id.0),
         };
     }
 
     /// Stores the changes. Never returns.
     pub async fn save(&self) {
-        let mut saved = self.record.lock().clone();
+        let mut saved = self.state.lock().clone();
         let mut saved_at = Instant::now();
         loop {
             sleep(TICK).await;
-            let record = self.record.lock().clone();
-            let is_position_due = record != saved && saved_at.elapsed() >= SAVE_EVERY;
-            if record.damaged == saved.damaged && !is_position_due {
+            let state = self.state.lock().clone();
+            let is_position_due = state != saved && saved_at.elapsed() >= SAVE_EVERY;
+            if state.damaged == saved.damaged && !is_position_due {
                 continue;
             }
 
             let path = self.path.clone();
-            let write = move || disk::replace(&path, &serde_json::to_vec(&record)?).map(|()| record);
+            let write = move || disk::replace(&path, &serde_json::to_vec(&state)?).map(|()| state);
             match blocking(|| Ok(write())).await {
-                Ok(Ok(record)) => {
-                    saved = record;
+                Ok(Ok(state)) => {
+                    saved = state;
                     saved_at = Instant::now();
                 }
                 _ => sleep(SAVE_EVERY).await,

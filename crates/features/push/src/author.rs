@@ -1,4 +1,4 @@
-//! The author's part: finds the receivers of messages and hands them to their owners.
+//! The author's part: finds the receivers of messages and hands them to their owner nodes.
 //!
 //! A *hand-over* passes some users, and what they are to be notified of, to their owner nodes.
 //!

@@ -1,4 +1,4 @@
-//! The owner's part: decides whether a user is notified, and of what.
+//! The owner node's part: decides whether a user is notified, and of what.
 //!
 //! This runs on the user's owner node. The author of a message passes the receivers here in a call named a
 //! *hand-over* (see `author`).

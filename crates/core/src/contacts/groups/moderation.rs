@@ -53,7 +53,7 @@ impl Plan<'_> {
     /// user.
     ///
     /// # Errors
-    /// If the author of the change may not do this, or the store cannot be read.
+    /// If the initiator of the change may not do this, or the store cannot be read.
     pub fn penalise(
         &mut self,
         key: &GroupKey,
