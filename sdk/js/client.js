@@ -116,7 +116,6 @@ export class Client extends Emitter {
     this.hosted = new Hosted(this.#request, this.#driver);
     /** What the moderators of a chatroom or a hosted group do. @readonly */
     this.moderation = new Moderation(this.#request);
-    this.addEventListener('node', () => this.dispatchEvent(new CustomEvent('relay', { detail: this.relay })));
 
     if (first) {
       link.share(this);
@@ -174,11 +173,6 @@ export class Client extends Emitter {
    */
   get node() {
     return this.#driver.session.node;
-  }
-
-  /** The former name of `node`, with the name of the node in the field `node`. */
-  get relay() {
-    return this.node && { ...this.node, node: this.node.name };
   }
 
   /** Server time minus local time, ms. */

@@ -63,7 +63,6 @@
  * @property {Record<string, never>} live
  * @property {Record<string, never>} progress
  * @property {NodeInfo} node
- * @property {NodeInfo & {node: string}} relay
  * @property {{why: string}} reset
  * @property {HongyanError} kick
  * @property {{kind?: number, target?: string, data?: string}} notificationclick

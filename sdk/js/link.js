@@ -19,7 +19,6 @@ export const VERSION = '0.7.0';
  *   `token_expired` or `bad_token`; null: there is none
  * @property {'nearest' | 'home'} [node] `nearest` (default): move to the nearest node of the service; `home`: stay at
  *   `url`
- * @property {'nearest' | 'home'} [relay] the former name of `node`
  * @property {string[]} [transports] `ws` and `poll`, tried in this order
  * @property {string} [device] device name, 1 to 64 bytes; default: a separate one for each tab
  * @property {import('./storage.js').StorageLike} [storage] default: `localStorage`, or memory if it is not available
@@ -67,7 +66,7 @@ function routeOf(options) {
   if (transports.length === 0 || transports.some((name) => name !== 'ws' && name !== 'poll'))
     throw new TypeError(`transports is ${JSON.stringify(transports)}, but must be a list of "ws" and "poll"`);
 
-  const { node = options.relay ?? 'nearest' } = options;
+  const { node = 'nearest' } = options;
   if (node !== 'nearest' && node !== 'home')
     throw new TypeError(`node is ${JSON.stringify(node)}, but must be "nearest" or "home"`);
   return { url, node, transports };

@@ -1,11 +1,9 @@
-/** Data, routes and clients of commit 921edc7. `scripts/record-921edc7.js` has written the fixture. */
+/** The data of commit 921edc7. `scripts/record-921edc7.js` has written the fixture. */
 
 import assert from 'node:assert/strict';
-import { once } from 'node:events';
 import { readdirSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
-import { open } from '../support/frame-client.js';
 import { binary } from '../support/node-process.js';
 import { RealNode } from '../support/real-node.js';
 import { client, text } from '../support/sdk-client.js';
@@ -71,46 +69,22 @@ describe('commit 921edc7', () => {
     fails(run('--data', 'new', 'import', 'a', 'b'), /cannot import b\/store: .*damaged/);
     assert.deepEqual(readdirSync(join(cwd, 'new')), []);
   });
+});
 
-  test('its routes, SDK options and times in history work, and its frames get advice', async (t) => {
-    const node = new RealNode(binary);
-    t.after(() => node.remove());
-    await node.start();
-    const { relays } = await (await fetch(`${node.url}/v1/relays`)).json();
-    assert.deepEqual(relays, [{ node: 'local', region: '', url: '', load: 0, draining: false }]);
-    const token = await node.token('ann');
-    assert.throws(() => client(node, { relay: 'far' }), /"far"/);
-    const ann = client(node, { relay: 'home' });
-    t.after(() => ann.disconnect());
-    const event = once(ann, 'relay');
-    await ann.connect(token);
-    assert.deepEqual([(await event)[0].detail.node, ann.relay.node], ['local', 'local']);
+test('a page of the history begins at a time', async (t) => {
+  const node = new RealNode(binary);
+  t.after(() => node.remove());
+  await node.start();
+  const ann = client(node);
+  t.after(() => ann.disconnect());
+  await ann.connect(await node.token('ann'));
 
-    const sent = await Promise.all([0, 1, 2, 3].map((number) => ann.send(text(number))));
-    const texts = async (options) =>
-      (await ann.history(1, 'bo', options)).messages.map(({ content }) => content.content);
-    assert.deepEqual(await texts({ before: sent[2].at }), [0, 1]);
-    assert.deepEqual(await texts({ after: sent[2].at }), [3]);
-    assert.deepEqual(
-      [await texts({ before: 5 }), await texts({ after: 5 }), await texts({ before: 2 ** 53 - 1 })],
-      [[], [0, 1, 2, 3], [0, 1, 2, 3]],
-    );
-
-    const old = await open(node.url, { token, cursor: 1764000000000000 });
-    assert.equal(old.first.code, 'unsupported_version');
-    assert.match(old.first.msg, /load the current SDK/);
-    const fresh = await open(node.url, { token });
-    t.after(fresh.close);
-    for (const frame of [
-      { t: 'ack', pos: 5 },
-      { t: 'read', upto: 5 },
-      { t: 'remove', upto: 5 },
-      { t: 'recall', id: sent[0].id, at: 5 },
-      { t: 'conversations', before: 5 },
-    ]) {
-      assert.match((await fresh.ask({ kind: 1, target: 'bo', ...frame })).msg, /load the current SDK/, frame.t);
-    }
-    // Without `upto`, these frames are valid in both protocols.
-    for (const type of ['read', 'remove']) assert.equal((await fresh.ask({ t: type, kind: 1, target: 'bo' })).t, 'ok');
-  });
+  const sent = await Promise.all([0, 1, 2, 3].map((number) => ann.send(text(number))));
+  const texts = async (options) => (await ann.history(1, 'bo', options)).messages.map(({ content }) => content.content);
+  assert.deepEqual(await texts({ before: sent[2].at }), [0, 1]);
+  assert.deepEqual(await texts({ after: sent[2].at }), [3]);
+  assert.deepEqual(
+    [await texts({ before: 5 }), await texts({ after: 5 }), await texts({ before: 2 ** 53 - 1 })],
+    [[], [0, 1, 2, 3], [0, 1, 2, 3]],
+  );
 });

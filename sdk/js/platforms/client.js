@@ -101,7 +101,7 @@ function adapt(options, adapters) {
   const storage = options.storage ?? adapters.storage ?? memoryStorage();
   return {
     ...options,
-    node: options.node ?? options.relay ?? adapters.node,
+    node: options.node ?? adapters.node,
     device: options.device ?? deviceName(storage),
     storage,
     WebSocket: adapters.WebSocket,

@@ -33,7 +33,6 @@ pub(crate) fn router(edge: &Arc<Edge>) -> Router {
         .merge(poll_routes::routes())
         .route("/v1/request", post(single_request))
         .route("/v1/nodes", get(all_nodes))
-        .route("/v1/relays", get(all_relays))
         .route("/v1/ping", get(ping))
         .layer(DefaultBodyLimit::max(edge.config.limits.frame));
     let local_login = Router::new()
@@ -127,11 +126,6 @@ async fn all_nodes(
     }
     let body = json::node_list(&edge.config.node, &nodes::list(&edge));
     ([NO_STORE, JSON], body).into_response()
-}
-
-/// The list of nodes in the form for clients of the former protocol (commit `921edc7`).
-async fn all_relays(State(edge): State<Arc<Edge>>) -> Response {
-    ([NO_STORE, JSON], json::relay_list(&edge.config.node, &nodes::list(&edge))).into_response()
 }
 
 /// Lets clients measure the round trip.

@@ -56,7 +56,7 @@ export const OTHER_ROUTES = {
   'a sign-in at a provider': ['/v1/sign-in/begin', '/v1/sign-in/finish'],
   'local mode': ['/v1/dev/login', '/v1/dev/users'],
   'nothing': [
-    ...['/v1/mode', '/v1/nodes', '/v1/relays', '/v1/ping'],
+    ...['/v1/mode', '/v1/nodes', '/v1/ping'],
     ...['/v1/voice/decode', '/v1/voice/levels', '/v1/voice/encode'],
     ...['/navi.js', '/cometnavi.js', '/v2/navi.json', '/ping'],
   ],

@@ -14,7 +14,6 @@ mod responses;
 mod single;
 
 pub use decode::MAX_FRAMES;
-pub use former::relay_list;
 pub(crate) use single::decode_single;
 
 use crate::protocol::{Decoded, Hello, Node, ServerFrame, errors::ClientError};
@@ -35,7 +34,7 @@ const POLL_FIELDS_BYTES: usize = 80;
 /// # Errors
 /// If it is not a valid `hello`.
 pub fn decode_hello(message: &Bytes) -> Result<Hello, ClientError> {
-    decode::hello(message).map_err(|error| former::explain_hello(message, error))
+    decode::hello(message)
 }
 
 /// Decodes a message after `hello`. The content of a chat message can have up to `max_content` bytes.
@@ -44,7 +43,7 @@ pub fn decode_hello(message: &Bytes) -> Result<Hello, ClientError> {
 /// If the message does not consist of frames. The session then ends. A single invalid frame is an `Err` in
 /// the result.
 pub fn decode_frames(message: &Bytes, max_content: usize) -> Result<Vec<Decoded>, ClientError> {
-    decode::frames(message, max_content).map(|frames| former::explain(message, frames))
+    decode::frames(message, max_content)
 }
 
 /// Appends a frame for `user`.
