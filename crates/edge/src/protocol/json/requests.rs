@@ -2,7 +2,7 @@
 //!
 //! In every frame, `t` is its type, and `r` the number that the client has chosen for the request.
 
-use super::former::Place;
+use super::place::Place;
 use crate::protocol::{
     ClientFrame, ClientRequest, Moderation, NewMessage, PushRequest,
     contacts::ContactRequest,
