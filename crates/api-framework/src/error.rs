@@ -209,7 +209,7 @@ impl From<ActionError> for ApiError {
 
 impl From<StoreError> for ApiError {
     fn from(error: StoreError) -> Self {
-        tracing::error!(target: crate::STORE_ERROR_LOG, %error, "server API: the store cannot be read");
+        tracing::error!(%error, "server API: the store cannot be read");
         Self::internal()
     }
 }

@@ -64,11 +64,6 @@ use std::{
     time::{Duration, Instant},
 };
 
-/// The target of the log entries, as `docs/configuration.md` documents it. It differs from the path of this
-/// crate, so each entry has to name it with `target: LOG`.
-const LOG: &str = "hongyan_server::api";
-/// The target of the entry for a failed read of the store. It is below [`LOG`], so the same filter applies.
-const STORE_ERROR_LOG: &str = "hongyan_server::api::error";
 /// Reads of the store that the calls of one app can run at a time. Further reads wait.
 const CONCURRENT_READS_PER_APP: usize = 2;
 /// The response of a node that has not caught up with its peers.
@@ -385,19 +380,19 @@ fn log(parts: &Parts, started: Instant, error: Option<&ApiError>) {
     let ms = started.elapsed().as_millis();
 
     let Some(error) = error else {
-        tracing::debug!(target: LOG, app, path, request, ms, code = 200, "server API call");
+        tracing::debug!(app, path, request, ms, code = 200, "server API call");
         return;
     };
 
     let code = error.code.numbers().number;
     match error.code {
         Code::Internal => {
-            tracing::error!(target: LOG, app, path, request, ms, code, %error, "server API call failed");
+            tracing::error!(app, path, request, ms, code, %error, "server API call failed");
         }
         // Anybody can cause these errors without a valid signature, and could fill the log with them.
         Code::NotFound | Code::UnknownApp | Code::Signature => {
-            tracing::debug!(target: LOG, app, path, request, ms, code, %error, "server API call failed");
+            tracing::debug!(app, path, request, ms, code, %error, "server API call failed");
         }
-        _ => tracing::info!(target: LOG, app, path, request, ms, code, %error, "server API call failed"),
+        _ => tracing::info!(app, path, request, ms, code, %error, "server API call failed"),
     }
 }

@@ -188,7 +188,7 @@ impl Kind {
             Self::UrlWithPath => text.is_empty() || is_url_with_path(text),
             Self::Credential | Self::Text => !text.contains(char::is_control),
             Self::Choice(words) => words.contains(&text),
-            Self::LogFilter => !text.is_empty() && crate::logging::filter(text).is_ok(),
+            Self::LogFilter => !text.is_empty() && tracing_subscriber::EnvFilter::try_new(text).is_ok(),
             _ => false,
         }
     }
