@@ -292,10 +292,7 @@ fn check_control(command: &Command, sources: &Sources) -> anyhow::Result<()> {
     ensure!(!sources.file.as_ref().is_some_and(is_closed), UsageError("run this command with sudo".into()));
 
     match command {
-        Command::Serve(_) => bail!(UsageError(
-            "start the service with: sudo systemctl start hongyan. For --authoritative, use: hongyan rescue"
-                .into()
-        )),
+        Command::Serve(_) => bail!(UsageError("start the service with: sudo systemctl start hongyan".into())),
         Command::Check if is_root => installation::continue_as_service(),
         _ => Ok(()),
     }

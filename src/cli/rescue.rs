@@ -1,5 +1,4 @@
-//! `hongyan rescue`: lets the next start of a node continue the cluster with its data, like
-//! `serve --authoritative`.
+//! `hongyan rescue`: lets the next start of a node continue the cluster with its data.
 //!
 //! A service or a container cannot be started once with a flag, so the request is a file in the data
 //! directory.

@@ -39,9 +39,6 @@ pub(super) const FIRST_APP: &str = "Created at the first start";
 /// Options of `hongyan serve`.
 #[derive(Debug, Default, Args)]
 pub(super) struct Arguments {
-    /// The same as `hongyan rescue --yes` before this start
-    #[arg(long)]
-    authoritative: bool,
     /// For development: serve the page, the console and the SDK from this checkout of Hongyan, so that edits
     /// need no compilation
     #[arg(long, value_name = "DIRECTORY")]
@@ -54,11 +51,8 @@ pub(super) struct Arguments {
 pub(super) fn run(arguments: &Arguments, loaded: Loaded, sources: Sources) -> anyhow::Result<()> {
     let is_rescued =
         rescue::take_request(&loaded.config).context("cannot delete the request of the rescue")?;
-    let mut config = Config {
-        authoritative: arguments.authoritative || is_rescued,
-        assets: arguments.assets.clone(),
-        ..loaded.config.clone()
-    };
+    let mut config =
+        Config { authoritative: is_rescued, assets: arguments.assets.clone(), ..loaded.config.clone() };
     logging::start(&config.log)?;
 
     upkeep::prepare(&config)?;
@@ -179,9 +173,7 @@ fn start_again(restart: &Restart, config: &Config) -> anyhow::Result<()> {
         error!(%error, "cannot move the damaged store aside");
     }
 
-    // `--authoritative` is dropped: with it, a node that has just moved its store aside would serve from an
-    // empty one.
-    let mut arguments = std::env::args_os().filter(|argument| argument != "--authoritative");
+    let mut arguments = std::env::args_os();
     let program = arguments.next().unwrap_or_default();
     let error = Command::new(program).args(arguments).exec();
     Err(error).context("cannot start the node again")

@@ -133,7 +133,7 @@ pub struct Config {
     /// Not a key.
     #[serde(skip)]
     pub managed: bool,
-    /// Set by `hongyan serve --authoritative` and after `hongyan rescue`: the cluster continues with the data
+    /// Set after `hongyan rescue`: the cluster continues with the data
     /// of this node. Not a key.
     #[serde(skip)]
     pub authoritative: bool,

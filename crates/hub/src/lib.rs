@@ -187,7 +187,7 @@ pub struct HubOptions {
     /// Maximum number of jobs that wait for the driver.
     pub queue: usize,
     /// Whether the cluster continues with the data of this node, even if it is incomplete
-    /// (`--authoritative`).
+    /// (`hongyan rescue`).
     pub authoritative: bool,
 }
 

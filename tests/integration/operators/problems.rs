@@ -5,6 +5,7 @@ use crate::{
     operators::program::{Output, command, run, status},
 };
 use hongyan_mesh::{Events, Mesh, MeshHandle, MeshOptions, PeerState, PeerStatus, WallClock};
+use hongyan_support::data_directory::DataDirectory;
 use hongyan_test_support::ports::free_address;
 use serde_json::{Value, json};
 use std::{
@@ -26,7 +27,7 @@ struct Node {
 }
 
 impl Node {
-    fn start(directory: &Path, name: &str, seed: Option<SocketAddr>, serve: &[&str]) -> Self {
+    fn start(directory: &Path, name: &str, seed: Option<SocketAddr>) -> Self {
         let directory = directory.join(name);
         let certs = directory.join("certs").display().to_string();
         for arguments in [&["init"][..], &["issue", "--node", name]] {
@@ -42,11 +43,7 @@ impl Node {
             command.args(["--set", setting]);
         }
         let log = fs::File::create(directory.join("log")).unwrap();
-        command
-            .arg("--data")
-            .arg(directory.join("data"))
-            .env("HONGYAN_APPS", format!("{KEY}:{SECRET}"))
-            .args(serve);
+        command.arg("--data").arg(directory.join("data")).env("HONGYAN_APPS", format!("{KEY}:{SECRET}"));
         let child = command.stdout(Stdio::null()).stderr(log).spawn().unwrap();
         let mut node = Self { child, admin, mesh, certs };
         until_blocking("the node is healthy", || {
@@ -111,8 +108,8 @@ impl Drop for Node {
 #[test]
 fn both_nodes_report_certificates_of_different_authorities() {
     let directory = tempfile::tempdir().unwrap();
-    let a = Node::start(directory.path(), "a", None, &[]);
-    let b = Node::start(directory.path(), "b", Some(a.mesh), &[]);
+    let a = Node::start(directory.path(), "a", None);
+    let b = Node::start(directory.path(), "b", Some(a.mesh));
     for node in [&b, &a] {
         let status = node.wait_for_problem(" refused: certificate verification failed");
         let other = &status["nodes"][0];
@@ -128,14 +125,17 @@ fn both_nodes_report_certificates_of_different_authorities() {
     // Without a link, a new node cannot start.
     let status = b.wait_for_problem("run on the node with the most recent data: hongyan rescue");
     assert_eq!(status["state"], "starting");
-    let c = Node::start(directory.path(), "c", Some(a.mesh), &["serve", "--authoritative"]);
+    let data = directory.path().join("c/data");
+    fs::create_dir_all(&data).unwrap();
+    fs::write(DataDirectory::new(&data).rescue(), "").unwrap();
+    let c = Node::start(directory.path(), "c", Some(a.mesh));
     assert_eq!(self::status(c.admin).1["state"], "ready");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn peers_with_another_version_or_a_wrong_clock_are_reported() {
     let directory = tempfile::tempdir().unwrap();
-    let a = Node::start(directory.path(), "a", None, &[]);
+    let a = Node::start(directory.path(), "a", None);
     let later = a.connect_peer("later", |options| options.protocol = 3..=4);
     // Its clock is an hour behind.
     let slow = a.connect_peer("slow", |options| {

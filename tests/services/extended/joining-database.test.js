@@ -37,7 +37,8 @@ test('a database belongs to the first cluster that uses it', { skip }, async (t)
   await exits(eu.run('import', eu.write('moved.toml', `data = "${stranger.path('moved')}"`)), 1, /was used outside it/);
 
   // Only the database is left of the cluster.
-  await stranger.succeeds('serve', '--with-parent', '--authoritative');
+  await stranger.succeeds('rescue', '--yes');
+  await stranger.succeeds('serve', '--with-parent');
   assert.deepEqual(await history(await (await serve(stranger)).backend.connect('bo'), 1, 'ann'), ['own']);
   await exits(tryToServe(eu), 1, /was used outside it/);
 });

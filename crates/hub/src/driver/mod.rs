@@ -118,7 +118,7 @@ impl Driver {
         let reader = store.clone();
         let node = options.replica.node;
         let is_authoritative = options.authoritative;
-        // A gap means that the node lacks items that it has written itself. With `--authoritative`, the
+        // A gap means that the node lacks items that it has written itself. After `hongyan rescue`, the
         // operator accepts the data as it is.
         let read = tokio::task::spawn_blocking(move || {
             let has_gap = crate::agreement::has_gap(&*reader)?;
