@@ -91,16 +91,21 @@ async fn a_node_without_a_common_version_is_refused() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_node_below_the_feature_level_of_the_cluster_is_refused() {
-    let mut pair = Pair::new(&["c"]).await;
-    pair.a.handle.require_level(1);
-    let to = pair.a.handle.local_addr().unwrap();
-    let (_endpoint, connection) = rogue::connect(to, pair.cluster.certs(), Some("c")).await;
-    let _control = rogue::send_hello(&connection, &Hello { features: 0, ..rogue::hello("c") }).await;
-    let reason = "c supports feature level 0, but the cluster has level 1; upgrade c";
-    assert_eq!(rogue::close_reason(&connection).await, reason);
-    pair.a.wait_for_refusal(reason).await;
-    pair.assert_unaffected().await;
+async fn a_node_below_the_previous_release_or_the_level_of_the_cluster_is_refused() {
+    let too_old = "c is too old for this release: it supports feature level 5. Either upgrade node by node \
+                   through release 0.6, or stop all nodes and upgrade them together";
+    let outdated = "c supports feature level 6, but the cluster has level 7; upgrade c";
+    for (cluster_level, peer_level, reason) in [(0, 5, too_old), (7, 6, outdated)] {
+        let mut pair = Pair::new(&["c"]).await;
+        pair.a.handle.require_level(cluster_level);
+        let to = pair.a.handle.local_addr().unwrap();
+        let (_endpoint, connection) = rogue::connect(to, pair.cluster.certs(), Some("c")).await;
+        let hello = Hello { features: (1 << peer_level) - 1, ..rogue::hello("c") };
+        let _control = rogue::send_hello(&connection, &hello).await;
+        assert_eq!(rogue::close_reason(&connection).await, reason);
+        pair.a.wait_for_refusal(reason).await;
+        pair.assert_unaffected().await;
+    }
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

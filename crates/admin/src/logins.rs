@@ -50,8 +50,6 @@ pub(crate) enum Kind {
 
 /// The name of the revocation record that ends all access which was granted before its time.
 const REVOKE_ALL: &str = "all";
-/// The feature level from which all nodes of a cluster can read revocation records.
-const REVOCATIONS_LEVEL: u32 = 4;
 
 /// A login or an unused link, as its record stores it.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -240,25 +238,21 @@ impl Logins {
         self.revoke(vec![id.into()]).await
     }
 
-    /// Ends all links and logins. Returns how many this node knows, and whether the revocation also covers
-    /// those that only other nodes know.
-    pub async fn revoke_all(&self) -> Result<(usize, bool)> {
+    /// Ends all links and logins. That includes those that only other nodes know. Returns how many this
+    /// node knows.
+    pub async fn revoke_all(&self) -> Result<usize> {
         let (valid, _) = self.all().await?;
-        let is_complete = self.record_revocation(REVOKE_ALL).await?;
+        self.record_revocation(REVOKE_ALL).await?;
         let count = valid.len();
         self.revoke(valid.into_iter().map(|(id, _)| id).collect()).await?;
-        Ok((count, is_complete))
+        Ok(count)
     }
 
-    /// Writes the revocation record for an id in a chain, or for [`REVOKE_ALL`]. Returns `false`, and writes
-    /// nothing, if the cluster has nodes that are too old for it.
-    async fn record_revocation(&self, name: &str) -> Result<bool> {
+    /// Writes the revocation record for an id in a chain, or for [`REVOKE_ALL`].
+    async fn record_revocation(&self, name: &str) -> Result<()> {
         let hub = &self.parts.hub;
-        if hub.level() < REVOCATIONS_LEVEL {
-            return Ok(false);
-        }
         hub.set_record(Table::CONSOLE_REVOCATIONS, &UserKey::of_cluster(), name, Some(&hub.now())).await?;
-        Ok(true)
+        Ok(())
     }
 
     async fn write(&self, records: Vec<(UserKey, Arc<str>, Option<&Login>)>) -> Result<()> {

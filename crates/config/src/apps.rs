@@ -8,10 +8,7 @@ use crate::{
     policy::Preset,
     sign_in::{Editable, Oidc},
 };
-use hongyan_core::{
-    calls,
-    rights::{self, Policy},
-};
+use hongyan_core::rights;
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, fmt};
 
@@ -56,23 +53,6 @@ impl fmt::Debug for App {
 }
 
 impl App {
-    /// The feature level that the cluster must have for these settings, because an older node would ignore
-    /// them. The highest levels are tested first.
-    #[must_use]
-    pub fn level(&self) -> u32 {
-        if self.calls.enabled == Switch::On {
-            return calls::LEVEL;
-        }
-        if self.webhooks.needs_changes_level() {
-            return crate::webhooks::CHANGES_LEVEL;
-        }
-        let has_new_hook = !self.webhooks.reports.is_empty() || !self.webhooks.unread.is_empty();
-        if self.client_policy() != Policy::trusted() || has_new_hook {
-            return rights::LEVEL;
-        }
-        0
-    }
-
     /// The sentence if a protection cannot take effect on a node in this mode.
     #[must_use]
     pub const fn idle_protection(&self, mode: Mode) -> Option<&'static str> {

@@ -136,7 +136,6 @@ mod tests {
     #[test]
     fn a_preset_can_be_changed_key_by_key() {
         assert_eq!(app("").client_policy(), Policy::trusted());
-        assert_eq!(app("").level(), 0);
         assert_eq!(app("rules.daily_writes = 'unlimited'").client_policy(), Policy::default());
         assert_eq!(app("policy = 'public'").client_policy(), Policy::public());
 

@@ -9,9 +9,6 @@ use std::{
     time::Duration,
 };
 
-/// The feature level that `changes` needs.
-pub const CHANGES_LEVEL: u32 = 6;
-
 /// Longest URL, in bytes.
 const MAX_URL: usize = 2_048;
 /// Allowed values of `before_send_timeout`.
@@ -217,12 +214,6 @@ impl Settings {
             Hook::BeforeSend => &self.before_send,
         };
         (!url.is_empty()).then_some(url.as_str())
-    }
-
-    /// Whether they need [`CHANGES_LEVEL`], because an older node would ignore them or could not read them.
-    #[must_use]
-    pub fn needs_changes_level(&self) -> bool {
-        !self.changes.is_empty() || self.guarded.contains(&Hook::Changes)
     }
 
     /// The field that asks for something of `before_send` although that is off, and the reason.

@@ -281,7 +281,7 @@ fn gone_before_admin(view: View<'_>, key: &GroupKey, members: &[Member]) -> Stor
 }
 
 /// Checks that `by` may invite these users to a discussion or a hosted group, and returns the requests that
-/// count the invitations against the limits of `by`. These requests need feature level 2.
+/// count the invitations against the limits of `by`.
 ///
 /// # Errors
 /// If `by` may not reach one of the users, has invited one of them to [`MAX_INVITATIONS`] discussions that

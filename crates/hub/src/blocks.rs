@@ -4,7 +4,6 @@
 //! webhook `changes` is therefore a log item of its own.
 
 use crate::{ActionError, Hub};
-use hongyan_config::webhooks::CHANGES_LEVEL;
 use hongyan_core::{
     contacts::Event,
     log::{FactKey, FactValue},
@@ -20,7 +19,7 @@ pub const UNBLOCKED: &str = "user.unblocked";
 
 impl Hub {
     /// Records that `user` blocks `others` since a time. `None` ends these blocks. Only a block that begins
-    /// or ends has an event, and only if the app wants these events and all nodes support them.
+    /// or ends has an event, and only if the app wants these events.
     pub async fn set_blocks(
         &self,
         user: &UserKey,
@@ -30,9 +29,7 @@ impl Hub {
         let key = |other: &UserKey| FactKey::Blocked(user.clone(), other.id().into());
         let facts = others.iter().map(|other| (key(other), since.map(FactValue::Time))).collect();
 
-        // A node below the feature level `CHANGES_LEVEL` would send these events to the wrong webhook,
-        // `contacts`.
-        if !self.wants_block_events(user.app()) || !self.try_level(CHANGES_LEVEL).await? {
+        if !self.wants_block_events(user.app()) {
             return self.set(facts).await;
         }
 

@@ -255,7 +255,7 @@ impl Hub {
     /// If a node is too old or not linked, or this one is not ready.
     pub async fn require_level(&self, level: u32) -> Result<(), Refused> {
         if self.level() < level {
-            self.call(UserKey::of_cluster(), Request::Level { level, without: Vec::new() }).await?;
+            self.call(UserKey::of_cluster(), Request::Level(level)).await?;
         }
         Ok(())
     }

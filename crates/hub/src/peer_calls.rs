@@ -1,8 +1,7 @@
 //! Calls and bulk streams between nodes.
 //!
-//! Each is a QUIC stream of its own on the link with the peer, direct or relayed. Only peers with feature
-//! level 2 accept them. A node has at most 64 calls and 16 bulk streams open with each peer. Further ones
-//! wait.
+//! Each is a QUIC stream of its own on the link with the peer, direct or relayed. A node has at most 64
+//! calls and 16 bulk streams open with each peer. Further ones wait.
 //!
 //! The request of a call is a postcard value up to the end of the stream. The answer is a status byte and a
 //! postcard value. Bytes after a value are ignored, so that fields can be appended.
@@ -36,7 +35,7 @@ type EncodedHandler =
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum CallError {
     /// The node is not among [`PeerCalls::linked`]. The request was not sent.
-    #[error("there is no link with the node, or its version is too old")]
+    #[error("there is no link with the node")]
     NotLinked,
     /// The node has no handler for the service.
     #[error("the node does not have this service")]

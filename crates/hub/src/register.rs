@@ -83,26 +83,8 @@ impl Hub {
         Ok(requests)
     }
 
-    /// Removes a lost node from the cluster, so that no node waits for it. If it returns, it is a member
-    /// again.
-    ///
-    /// # Errors
-    /// If the node is still linked (connected) to this one, or another node runs a release that is too old.
-    pub async fn forget(&self, node: NodeId) -> Result<(), Refused> {
-        self.forget_all(&[node]).await
-    }
-
-    /// Like [`Self::forget`], for several nodes.
-    ///
-    /// # Errors
-    /// If one of them is linked, or another node is too old for this.
+    /// Removes lost nodes from the cluster, so that no node waits for them. One that returns is a member again.
     pub async fn forget_all(&self, nodes: &[NodeId]) -> Result<(), Refused> {
-        let Some(key) = nodes.first().map(|node| FactKey::Forgotten(*node)) else { return Ok(()) };
-        // First raise the cluster's feature level, which says what all nodes can read, to the level that this
-        // kind of fact needs. The lost nodes need not support it. `key.user()` is a placeholder, not a real
-        // user.
-        self.call(key.user().clone(), Request::Level { level: key.level(), without: nodes.to_vec() }).await?;
-
         let fact = |node: &NodeId| (FactKey::Forgotten(*node), Some(FactValue::Time(self.now())));
         Ok(self.set(nodes.iter().map(fact).collect()).await?)
     }

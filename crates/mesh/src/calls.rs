@@ -21,8 +21,6 @@ use tokio::{
     sync::{OwnedSemaphorePermit, Semaphore},
 };
 
-/// The first feature level whose nodes accept these streams.
-const MIN_LEVEL: u32 = 2;
 /// Calls that a node has open with one peer. Further ones wait.
 pub const MAX_CALLS: u32 = 64;
 /// Bulk streams that a node has open with one peer. Further ones wait.
@@ -127,20 +125,17 @@ impl AsyncWrite for Stream {
 }
 
 impl MeshHandle {
-    /// The linked nodes that accept streams, sorted by id.
+    /// The linked nodes, sorted by id.
     #[must_use]
     pub fn callable(&self) -> Vec<NodeId> {
         let links = self.shared.links.all().into_iter();
-        links
-            .filter(|link| link.is_alive() && link.peer.level >= MIN_LEVEL)
-            .map(|link| link.peer.member.node)
-            .collect()
+        links.filter(|link| link.is_alive()).map(|link| link.peer.member.node).collect()
     }
 
     /// Opens a stream to a service of a peer. Waits for a free slot. `None` if the peer is not
     /// [callable](Self::callable), or the link ends.
     pub async fn open_stream(&self, peer: NodeId, service: u8, purpose: Purpose) -> Option<Stream> {
-        let link = self.shared.links.get(peer).filter(|link| link.peer.level >= MIN_LEVEL)?;
+        let link = self.shared.links.get(peer)?;
         let slot = link.slots.0[purpose as usize].clone().acquire_owned();
         let slot = link.ended.run_until_cancelled(slot).await?.ok()?;
 

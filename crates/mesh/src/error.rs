@@ -101,6 +101,17 @@ pub enum ConnectError {
         /// Lowest and highest version that the peer supports.
         theirs: (u16, u16),
     },
+    /// The peer is older than the previous release.
+    #[error(
+        "{node} is too old for this release: it supports feature level {level}. Either upgrade node by node \
+         through release 0.6, or stop all nodes and upgrade them together"
+    )]
+    TooOld {
+        /// Name of the peer.
+        node: String,
+        /// The highest level that it supports.
+        level: u32,
+    },
     /// The peer does not support the feature level of the cluster.
     #[error("{node} supports feature level {level}, but the cluster has level {required}; upgrade {node}")]
     Outdated {
@@ -196,7 +207,7 @@ impl ConnectError {
             Self::SelfConnection => "self_connection",
             Self::Protocol(_) => "protocol",
             Self::Version { .. } => "version",
-            Self::Outdated { .. } => "outdated",
+            Self::TooOld { .. } | Self::Outdated { .. } => "outdated",
             Self::Clock { .. } => "clock",
             Self::NameInUse(_) => "name_in_use",
             Self::NameInUseAtPeer => "name_in_use_at_peer",

@@ -26,7 +26,7 @@ use super::{
     streams::{INCOMPLETE, STOPPED, read_error, read_preamble, write_error},
 };
 use crate::certs::node_of;
-use hongyan_core::model::NodeId;
+use hongyan_core::{model::NodeId, replica::BASE_LEVEL};
 use quinn::{Connection, RecvStream, SendStream};
 use std::{
     sync::{Arc, atomic::Ordering::Relaxed},
@@ -187,6 +187,9 @@ fn check_name_and_level(shared: &Shared, name: &str, hello: &Hello) -> Result<()
     }
 
     let level = feature_level(hello);
+    if level < BASE_LEVEL {
+        return Err(ConnectError::TooOld { node: name.into(), level });
+    }
     let required = shared.level.load(Relaxed);
     if level < required {
         return Err(ConnectError::Outdated { node: name.into(), level, required });

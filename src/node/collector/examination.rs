@@ -8,12 +8,8 @@ use super::{
     problems::{certificate_problem, status_problems},
 };
 use crate::node::status::{State, Status};
-use hongyan_config::{contacts::Switch, missing_relay, webhooks::CHANGES_LEVEL};
-use hongyan_core::{
-    calls,
-    replica::Suspension,
-    rights::{self, Policy},
-};
+use hongyan_config::missing_relay;
+use hongyan_core::replica::Suspension;
 use hongyan_hub::problems::{Kind, Problem};
 use hongyan_push::PushStatus;
 use hongyan_upkeep::incomplete;
@@ -37,7 +33,6 @@ impl Collector {
         problems.extend(Kind::Push.each(status.push.iter().flat_map(PushStatus::problems)));
         problems.extend(Kind::AppsDiffer.each(self.apps.problems(&self.node, |node| seen.names.get(node))));
         problems.extend(Kind::AppSetting.each(self.apps.own().problems(&self.node)));
-        problems.extend(Kind::PolicyIgnored.each(self.ignored_settings(status)));
         problems.extend(Kind::NoRelay.each(self.missing_relays()));
         problems.extend(Kind::Task.each(self.services.failures.problems(&self.node)));
         problems.extend(self.clock_and_suspension_problems(seen));
@@ -87,35 +82,6 @@ impl Collector {
         // new.
         if status.store_error.is_some() || !self.hub.is_ready() {
             problems.retain(|problem| problem.kind != Kind::Job);
-        }
-        problems
-    }
-
-    /// The apps whose policy or newer settings an older node does not obey. Each setting needs a certain
-    /// feature level. A configuration file can have the setting before the cluster has reached that level.
-    fn ignored_settings(&self, status: &Status) -> Vec<String> {
-        if status.outdated.is_empty() {
-            return Vec::new();
-        }
-
-        let nodes = status.outdated.join(", ");
-        let apps = self.services.apps.now();
-        let mut problems = Vec::new();
-        for app in apps.iter() {
-            let settings = [
-                ("the policy", app.policy != Policy::trusted(), rights::LEVEL),
-                ("calls.enabled", app.calls.enabled == Switch::On, calls::LEVEL),
-                ("webhooks.changes", !app.webhooks.changes.is_empty(), CHANGES_LEVEL),
-            ];
-            for (name, is_set, level) in settings {
-                if is_set && status.level < Some(level) {
-                    problems.push(format!(
-                        "these nodes may ignore {name} of the app {}, because they run an older version or \
-                         are not linked: {nodes}",
-                        app.key
-                    ));
-                }
-            }
         }
         problems
     }

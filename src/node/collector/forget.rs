@@ -3,7 +3,7 @@
 //! To *forget* a node means that the cluster no longer waits for it. A forgotten node may return.
 
 use super::{Collector, names::Names};
-use hongyan_core::{model::NodeId, replica::Refused};
+use hongyan_core::model::NodeId;
 use hongyan_hub::HubStatus;
 use tracing::info;
 
@@ -34,7 +34,7 @@ impl Collector {
             }
         }
 
-        self.hub.forget_all(&lost).await.map_err(|why| explain(why, &names))?;
+        self.hub.forget_all(&lost).await.map_err(|why| why.to_string())?;
         for node in lost {
             mesh.forget(node);
             info!(node = names.get(node), "node forgotten");
@@ -74,15 +74,6 @@ fn find(text: &str, hub: &HubStatus, names: &Names) -> Result<NodeId, String> {
     others.sort();
     let list = if others.is_empty() { "none".into() } else { others.join(", ") };
     Err(format!("the cluster has no node {text:?}. Use a name or an id, not an address. Other nodes: {list}"))
-}
-
-fn explain(why: Refused, names: &Names) -> String {
-    let Refused::Outdated(node) = why else { return why.to_string() };
-    format!(
-        "{} runs an older version or is not linked. Upgrade or start it first. If it is lost as well, name \
-         it in the same command",
-        names.get(node)
-    )
 }
 
 #[cfg(test)]

@@ -161,16 +161,8 @@ pub(super) async fn revoke(call: &Call, Revocation { id }: Revocation) -> Result
 }
 
 pub(super) async fn revoke_all(call: &Call, _: Nothing) -> Result<RevokedLogins> {
-    let (count, is_complete) = call.logins.revoke_all().await?;
-    let unreachable = call.unconfirmed().await;
-    if !is_complete && !unreachable.is_empty() {
-        return Err(Code::Conflict.because(format_args!(
-            "{count} were revoked, but not the logins that only these nodes know: {}. \
-             Repeat this when they are linked",
-            unreachable.join(", ")
-        )));
-    }
-    Ok(RevokedLogins { count, unreachable })
+    let count = call.logins.revoke_all().await?;
+    Ok(RevokedLogins { count, unreachable: call.unconfirmed().await })
 }
 
 #[derive(Deserialize)]

@@ -16,9 +16,7 @@ use hongyan_core::{
     model::{Conversation, Kind, UserKey},
     notification::{Level, Levels},
     read,
-    replica::Refused,
 };
-use hongyan_hub::ActionError;
 
 parameters! {
     /// A conversation of a user.
@@ -68,17 +66,8 @@ impl SetNotifications {
         };
 
         let (conversation, levels) = self.conversation.levels(&context).await?;
-        let mut facts = levels.change(&self.conversation.user, &conversation, level, context.hub.now());
-        // The change consists of several facts. The last one is the do-not-disturb switch, which all versions
-        // know. A cluster with older nodes refuses the other facts, so they are written separately.
-        let switch = facts.split_off(facts.len() - 1);
-        match context.hub.set(facts).await {
-            // The switch is enough there. Such a cluster has no default levels for kinds of conversations, so
-            // the level -1 (all messages) has nothing to override.
-            Err(ActionError::Refused(Refused::Outdated(_))) => {}
-            result => result?,
-        }
-        context.set(switch).await
+        let facts = levels.change(&self.conversation.user, &conversation, level, context.hub.now());
+        context.set(facts).await
     }
 }
 

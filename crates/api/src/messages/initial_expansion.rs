@@ -21,7 +21,6 @@ use hongyan_core::{
     store::StoreError,
 };
 use serde_json::Value;
-use std::sync::Once;
 
 /// Keys and values. As at RongCloud, they are ignored unless the parameter `expansion` is 1.
 #[derive(Clone, Debug, PartialEq)]
@@ -122,12 +121,6 @@ async fn expand(
         match answer {
             // The message was recalled in the meantime.
             Ok(_) | Err(Refused::NoMessage) => {}
-            // The cluster still has nodes that are too old for expansions. These ignore the parameter, and
-            // back ends rely on the call to succeed during an upgrade.
-            Err(error @ Refused::Outdated(_)) => {
-                static WARN: Once = Once::new();
-                WARN.call_once(|| tracing::warn!(%error, "messages are sent without their extraContent"));
-            }
             Err(refused) => return Err(refused.into()),
         }
     }

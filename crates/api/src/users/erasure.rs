@@ -33,9 +33,6 @@ const SWEEP_DELAY: Duration = Duration::from_secs(3);
 /// Time until a sweep that has failed is repeated.
 const RETRY_PAUSE: Duration = Duration::from_secs(30);
 
-/// The feature level from which nodes know erasures. It equals [`FactKey::level`] of [`FactKey::erasure`].
-const ERASURE_LEVEL: u32 = 2;
-
 /// Erases users, and sweeps the store.
 pub struct Erasure {
     hub: Hub,
@@ -103,10 +100,6 @@ impl Erasure {
     /// # Errors
     /// If the store fails, or a node of the cluster is too old.
     pub async fn erase(&self, users: &[UserKey]) -> Result<(), ActionError> {
-        self.hub
-            .call(UserKey::of_cluster(), Request::Level { level: ERASURE_LEVEL, without: Vec::new() })
-            .await?;
-
         // The erasure is written twice. Another node accepts the user's messages until it has stored the
         // first one, which ends the sessions. `settle` waits for that, and the second erasure covers these
         // messages.

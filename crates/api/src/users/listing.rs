@@ -1,25 +1,17 @@
 //! Completes the lists by which exports and erasures find the items of a user, see
 //! [`hongyan_core::store::items_of`].
 //!
-//! Versions up to 0.5 do not write all of these lists. A node therefore reads its log once, when feature
-//! level 6 has excluded those versions.
+//! Releases up to 0.5 did not write all of these lists. A node therefore reads its log once.
 
 use hongyan_hub::{Hub, follow};
 use std::time::Duration;
 
-/// The feature level that excludes the versions without these lists.
-const LEVEL: u32 = 6;
-/// How often the feature level is checked while it is lower.
-const LEVEL_INTERVAL: Duration = Duration::from_secs(1);
 /// Time until the next try after an error.
 const RETRY_PAUSE: Duration = Duration::from_secs(30);
 
-/// Completes the lists, as soon as the feature level allows that.
+/// Completes the lists.
 pub(super) async fn finish(hub: &Hub) {
     follow::ready(hub).await;
-    while hub.level() < LEVEL {
-        tokio::time::sleep(LEVEL_INTERVAL).await;
-    }
 
     loop {
         let reading = hub.clone();

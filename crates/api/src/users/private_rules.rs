@@ -16,10 +16,9 @@ use hongyan_api_framework::{
     reply::Fields,
 };
 use hongyan_core::{
-    log::{FactKey, Table},
+    log::Table,
     model::{Kind, UserKey},
     read::{self, records},
-    replica::Request,
 };
 use serde_json::{Value, json};
 use std::sync::Arc;
@@ -181,12 +180,6 @@ call! {
 
 impl Mute {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        // Older nodes would store this mute and ignore it. The nodes that obey it are those that know white
-        // lists, so the cluster needs the feature level of those records.
-        let nobody = UserKey::of_cluster();
-        let level = FactKey::Record(Table::WHITE_LISTS, nobody.clone(), SWITCH.into()).level();
-        context.call(nobody, Request::Level { level, without: Vec::new() }).await?;
-
         // With 0 minutes, a mute has no end.
         let until = if self.muted { context.until(0) } else { None };
         context.mute_in_all(Kind::Private, self.users.0, until).await

@@ -29,9 +29,6 @@ use crate::{
 use serde::{Deserialize, Serialize};
 use std::{sync::Arc, time::Duration};
 
-/// The feature level that calls need. An older node would let the server API change the state of a call, and
-/// cannot read signals.
-pub const LEVEL: u32 = 6;
 /// For how long the devices of the callee ring.
 pub const RING: Duration = Duration::from_secs(60);
 /// Largest signal, in bytes.

@@ -27,9 +27,6 @@ pub use texts::Attributes;
 
 use serde::{Deserialize, Serialize};
 
-/// The feature level that all changes need: every node has to run a release that can read their data.
-pub const LEVEL: u32 = 3;
-
 /// Separates the parts of a record's name. Ids cannot contain it.
 const SEPARATOR: char = '\t';
 

@@ -8,7 +8,7 @@
 //! A removal is a fact without a value. An import from another service dates its facts before all others. It
 //! can *withdraw* them again: it removes them with an equally early time.
 
-use super::{LEVEL, Rules, Why};
+use super::{Rules, Why};
 use crate::{
     account::Account,
     discussion::Requests,
@@ -143,12 +143,8 @@ impl<'a> Plan<'a> {
             return Err(Refused::Busy(RETRY_WHEN_FULL));
         }
 
-        // Writes need a feature level, which says that all nodes can read them. A change that writes nothing
-        // needs none.
         if !self.decision.requests.is_empty() {
             self.decision.requests.splice(..0, self.succession);
-            let level = Request::Level { level: LEVEL, without: Vec::new() };
-            self.decision.checks.push((UserKey::of_cluster(), level));
         }
 
         for (audience, hint) in &self.hints {

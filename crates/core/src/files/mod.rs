@@ -54,8 +54,6 @@ pub use summary::Summary;
 use crate::model::{NodeId, UserId};
 use serde::{Deserialize, Serialize};
 
-/// The feature level that hidden files and the records of uses need.
-pub const LEVEL: u32 = 6;
 /// The feature level from which a forwarded copy keeps a file.
 pub const COPIES_LEVEL: u32 = 7;
 

@@ -1,6 +1,6 @@
 //! Dismissals of groups. A *final* dismissal also counts as a leave of everybody who was a member at its
-//! time. So it ends even the memberships that its author had not heard of. Final dismissals need feature
-//! level 4. Those of all groups are then final, but not those of discussions and chatrooms.
+//! time. So it ends even the memberships that its author had not heard of. Dismissals of groups are
+//! final, but not those of discussions and chatrooms.
 //!
 //! Each dismissal replaces the fact [`GroupSetting::Dismissed`], but the time of a final one has to outlast
 //! later dismissals. Its author therefore writes a record before that fact. Each node has its own record, so
@@ -10,8 +10,6 @@
 use super::{Fact, FactKey, FactValue, GroupKey, GroupSetting, Table};
 use crate::model::{Kind, NodeId, Timestamp};
 
-/// The feature level that a final dismissal needs.
-pub const LEVEL: u32 = 4;
 /// Maximum number of earlier dismissals that a record lists. Older ones are no longer needed, because leaves
 /// have long been written for the memberships that they have ended.
 const MAX_EARLIER: usize = 100;

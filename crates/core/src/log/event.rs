@@ -24,8 +24,3 @@ pub struct Event {
     /// When a node accepted it.
     pub at: Timestamp,
 }
-
-impl Event {
-    /// The feature level that it needs.
-    pub const LEVEL: u32 = 4;
-}

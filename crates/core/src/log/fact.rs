@@ -172,37 +172,13 @@ pub enum FactKey {
 }
 
 impl FactKey {
-    /// The feature level that the cluster needs before a node writes this fact.
+    /// The feature level that the cluster needs before a node writes this fact. 0 if the previous release
+    /// knows it.
     #[must_use]
     pub const fn level(&self) -> u32 {
         match self {
             Self::Level(level) => *level,
-            Self::Group(GroupSetting::Dismissed, _) | Self::Forgotten(_) | Self::Invited(..) => 1,
-            Self::Record(
-                Table::OLD_TOKENS
-                | Table::COPIED_FILES
-                | Table::EARLY_RECALLS
-                | Table::REMOVED_USERS
-                | Table::SESSION_ENDS
-                | Table::CONSOLE_LOGINS
-                | Table::AUDIT
-                | Table::DISMISSALS,
-                ..,
-            ) => 3,
-            Self::Record(
-                Table::CONSOLE_REVOCATIONS
-                | Table::EVENTS_AHEAD
-                | Table::FINAL_DISMISSALS
-                | Table::CLUSTER_IDS,
-                ..,
-            ) => 4,
-            Self::Group(GroupSetting::SlowMode | GroupSetting::NeedsToken | GroupSetting::Subject, _)
-            | Self::Record(Table::REPORTS | Table::LAST_TOKENS, ..) => 5,
-            Self::Conversation(ConversationSetting::MarkedUnread, ..)
-            | Self::Record(Table::FILE_USES, ..) => 6,
             Self::Record(Table::DELETIONS, ..) => 7,
-            Self::Record(table, ..) if table.is_of_contacts() => 3,
-            Self::Record(..) => 2,
             Self::Banned(_)
             | Self::TokensBefore(_)
             | Self::Blocked(..)
@@ -215,7 +191,10 @@ impl FactKey {
             | Self::Conversation(..)
             | Self::Attribute(..)
             | Self::Class(..)
-            | Self::ReadUpto(..) => 0,
+            | Self::ReadUpto(..)
+            | Self::Forgotten(_)
+            | Self::Invited(..)
+            | Self::Record(..) => 0,
         }
     }
 

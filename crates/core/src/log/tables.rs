@@ -5,8 +5,8 @@
 //! nodes, so a number is never used again.
 //!
 //! The key of a record is its table, an *owner* (a user, a group, an app or the cluster) and a *name*. A
-//! record "without a name" has the empty one. `fact.rs` assigns each table its feature level, which says
-//! which versions can read it.
+//! record "without a name" has the empty one. [`level`](super::FactKey::level) says whether a new
+//! table has to wait for an upgrade.
 
 use serde::{Deserialize, Serialize};
 

@@ -62,14 +62,7 @@ pub fn remark(view: View<'_>, user: &UserKey, other: &UserKey) -> Result<Arc<str
     Ok(records::get(view, Table::REMARKS, user, other.id())?.unwrap_or_default())
 }
 
-/// Whether an app that allows messages only between friends refuses those of two users. Below feature level
-/// 3, nobody can have friends, so it refuses none.
+/// Whether an app that allows messages only between friends refuses those of two users.
 pub fn are_strangers(view: View<'_>, user: &UserKey, other: &UserKey) -> Result<bool> {
-    if user == other || are_friends(view, user, other)? {
-        return Ok(false);
-    }
-    // Strangers are refused only if the cluster has reached the feature level of friendships.
-    let level = key(user, other).level();
-    let cluster = super::cluster(view)?;
-    Ok(cluster.iter().any(|(key, _)| matches!(key, FactKey::Level(reached) if *reached >= level)))
+    Ok(user != other && !are_friends(view, user, other)?)
 }

@@ -11,9 +11,6 @@ use crate::{
     replica::Replica,
 };
 
-/// Nodes below this feature level do not compare their data.
-const COMPARING_LEVEL: u32 = 4;
-
 impl Replica {
     /// The vector of what this node and a peer have both stored. `None` unless the peer is linked, has
     /// reported, and does not share this node's store.
@@ -42,10 +39,7 @@ impl Replica {
     #[must_use]
     pub fn comparing(&self) -> Option<Vec<NodeId>> {
         self.everything()?;
-        let compares = |node: &NodeId| {
-            self.common_with(*node).is_some() && self.cluster.supports(*node, COMPARING_LEVEL)
-        };
-        Some(self.replication.linked().filter(compares).collect())
+        Some(self.replication.linked().filter(|node| self.common_with(*node).is_some()).collect())
     }
 
     /// The peers to which this node sends no items for now. A repair has dropped unreadable items from this

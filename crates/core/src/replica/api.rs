@@ -408,12 +408,7 @@ pub enum Request {
     /// wins, even an imported one.
     Withdraw(FactKey, Timestamp),
     /// Make sure that the cluster has this feature level.
-    Level {
-        /// The level.
-        level: u32,
-        /// Nodes that are about to be forgotten. They must not be linked, and need not support the level.
-        without: Vec<NodeId>,
-    },
+    Level(u32),
     /// Whether a connected user can be in one more group at the request of a client.
     MayJoin,
     /// Join or leave a group.

@@ -5,7 +5,8 @@
 //!
 //! Each node announces the level that it supports when it links. Once all known nodes are linked and support
 //! a higher level than the cluster has, a fact records that level. Known nodes are those that have been
-//! linked or have written something, unless they are forgotten.
+//! linked or have written something, unless they are forgotten. A cluster below [`BASE_LEVEL`] gets that level
+//! without waiting for anybody.
 //!
 //! Invariants: a node writes a fact only once the cluster has the level that this fact needs; the level never
 //! falls; no node below it stays linked.
@@ -20,20 +21,10 @@ use std::{
     time::Duration,
 };
 
-/// The highest feature level that this version supports.
-///
-/// | level | adds |
-/// | --- | --- |
-/// | 1 | facts for levels, forgotten nodes, dismissed groups and invitations |
-/// | 2 | records, amendments, streamed messages, and calls between nodes |
-/// | 3 | imported messages and tokens |
-/// | 4 | final dismissals, stored events of `contacts`, edition 2 of the server API, the id of a cluster |
-/// | 5 | policies, reports, slow mode, restricted chatrooms, push registrations that expire |
-/// | 6 | files that end with their messages, reports of users, chats marked as unread, webhook events of changes |
-/// | 7 | what a node of release 0.6 would not obey: see `docs/decisions/feature-levels.md` |
+/// The highest feature level that this version supports. `docs/decisions/feature-levels.md` lists what it adds.
 pub const LEVEL: u32 = 7;
-/// The level that imports need.
-pub const IMPORT_LEVEL: u32 = 3;
+/// The level of the previous release. A node does not link with a peer below it, so nothing waits for it.
+pub const BASE_LEVEL: u32 = 6;
 
 /// What the facts and the peers have said about levels and forgotten nodes.
 #[derive(Debug, Default)]
@@ -70,7 +61,7 @@ impl Cluster {
     }
 
     /// Whether a linked node has announced this level.
-    pub fn supports(&self, peer: NodeId, level: u32) -> bool {
+    fn supports(&self, peer: NodeId, level: u32) -> bool {
         self.supported.get(&peer).is_some_and(|supported| *supported >= level)
     }
 
@@ -138,22 +129,13 @@ impl Replica {
             .filter(move |node| !self.cluster.supports(*node, level) || !self.replication.has_reported(*node))
     }
 
-    /// Makes sure that the cluster has `level`, and raises it if necessary. The nodes `without` are about to
-    /// be forgotten: they need not support the level, and must not be running.
-    pub(super) fn require_level(
-        &mut self,
-        turn: &mut Turn,
-        level: u32,
-        without: &[NodeId],
-    ) -> Result<(), Refused> {
-        if self.replication.linked().chain([self.options.node]).any(|node| without.contains(&node)) {
-            return Err(Refused::NotAllowed("the node is running. Drain or stop it first"));
-        }
-        if level <= self.cluster.level {
+    /// Makes sure that the cluster has `level`, and raises it if necessary.
+    pub(super) fn require_level(&mut self, turn: &mut Turn, level: u32) -> Result<(), Refused> {
+        if level <= self.cluster.level.max(BASE_LEVEL) {
             return Ok(());
         }
 
-        let outdated = self.below(level).find(|node| !without.contains(node));
+        let outdated = self.below(level).next();
         match outdated {
             Some(node) => Err(Refused::Outdated(node)),
             // `refused` is the error with which the store has refused the last batch.
@@ -163,6 +145,14 @@ impl Replica {
             }
             None => Err(Refused::Busy(Duration::from_millis(200))),
         }
+    }
+
+    /// Refuses to forget a node that is running.
+    pub(super) fn require_stopped(&self, node: NodeId) -> Result<(), Refused> {
+        if node == self.options.node || self.replication.linked().any(|linked| linked == node) {
+            return Err(Refused::NotAllowed("the node is running. Drain or stop it first"));
+        }
+        Ok(())
     }
 
     /// Writes the fact that the cluster has this level.
@@ -191,6 +181,8 @@ impl Replica {
 
         if self.cluster.level < LEVEL && self.below(LEVEL).next().is_none() {
             self.raise(turn, LEVEL);
+        } else if self.cluster.level < BASE_LEVEL {
+            self.raise(turn, BASE_LEVEL);
         }
 
         let has_returned = |(node, _): &(NodeId, Timestamp)| self.cluster.supports(*node, self.cluster.level);

@@ -102,11 +102,11 @@ pub enum Frame {
     /// What the sender has written to the store that both nodes share, see
     /// [`Appended::commit`](crate::store::Appended::commit). A `Have` follows on the same lane.
     Commit(Bytes),
-    /// A piece of a streamed message. Needs feature level 2, which says that all nodes can read this frame.
+    /// A piece of a streamed message.
     Piece(Piece),
-    /// Asks for the whole text of a streamed message. Needs feature level 2.
+    /// Asks for the whole text of a streamed message.
     WantText(MessageId),
-    /// A signal of a call. Needs feature level 6.
+    /// A signal of a call.
     Signal(Arc<Signal>),
 }
 

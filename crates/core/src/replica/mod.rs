@@ -69,7 +69,7 @@ mod writer;
 pub use crate::{fault::Fault, refused::Refused};
 pub use api::*;
 pub use backlog::Backlog;
-pub use cluster::{IMPORT_LEVEL, LEVEL};
+pub use cluster::{BASE_LEVEL, LEVEL};
 pub use frames::{Frame, Have, Lane, Presence, RoomChange, Source};
 pub use messages::{
     amending::{Target, target},

@@ -13,7 +13,6 @@ use crate::{
     model::{Timestamp, UserId, UserKey},
     read::{View, records},
     refused::Refused,
-    rights,
     store::Result,
 };
 use std::sync::Arc;
@@ -62,7 +61,6 @@ pub fn file(
         name: report_name(&case, by).into(),
         author: evidence.from.clone(),
         event: Some(EVENT),
-        level: rights::LEVEL,
         facts: Vec::new(),
         bytes: 0,
     };

@@ -80,8 +80,6 @@ pub struct Filed {
     pub author: Arc<str>,
     /// The name of its webhook event. `None` if there is nothing to tell.
     pub event: Option<&'static str>,
-    /// The feature level that it needs: all nodes must be able to read its records.
-    pub level: u32,
     /// The facts, in the order in which they are written.
     pub facts: Vec<(FactKey, Option<FactValue>)>,
     /// The bytes that the reporter is charged for them.

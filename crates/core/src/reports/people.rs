@@ -36,9 +36,6 @@ pub const PREFIX: &str = "person-";
 /// Maximum number of people about whom one user can have an open report, so that nobody fills the
 /// administrators' list alone.
 pub const MAX_OPEN: usize = 25;
-/// The feature level that all nodes need before a person can be reported. Older nodes would take its case for
-/// an ended one, and remove it.
-const LEVEL: u32 = 6;
 /// Begins the name of the record that lists the cases of one reporter.
 const REPORTER_PREFIX: &str = "reporter-";
 /// Each report is charged as at least this many bytes. Its true size would tell the reporter whether the
@@ -210,7 +207,6 @@ pub fn file(
         name: name.as_str().into(),
         author: person.id().into(),
         event: copy.exists.then_some(EVENT),
-        level: LEVEL,
         facts: Vec::new(),
         bytes: 0,
     };

@@ -24,9 +24,6 @@ use crate::{
     refused::Refused,
 };
 
-/// The feature level that policies, reports, slow mode and restricted chatrooms need.
-pub const LEVEL: u32 = 5;
-
 /// Something that a client wants to do.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Action<'a> {

@@ -12,7 +12,7 @@ use super::{
 use crate::{
     account::{self, Account},
     contacts::{
-        Adding, Decision, LEVEL, Plan, Rules,
+        Adding, Decision, Plan, Rules,
         groups::{Edit, Group, Joining, Keep, PermissionsEdit, Role, TextField, Who},
         paging::Wanted,
         requests::{self, Listed, State, Stored},
@@ -99,10 +99,7 @@ impl World {
     }
 
     pub fn use_contacts(&mut self) -> Result<(), Failure> {
-        let takes_changes = |node: &Node| {
-            let has_level = node.replica.as_ref().is_some_and(|replica| replica.level() >= LEVEL);
-            node.is_ready() && has_level && node.open_calls < MAX_OPEN_CALLS
-        };
+        let takes_changes = |node: &Node| node.is_ready() && node.open_calls < MAX_OPEN_CALLS;
         let ready: Vec<_> = (0..self.nodes.len()).filter(|node| takes_changes(&self.nodes[*node])).collect();
         let Some(&node) = self.rng.pick(&ready) else { return Ok(()) };
         self.register(node);

@@ -259,9 +259,7 @@ impl World {
 
     /// The inputs of a node whose link to `peer` comes up.
     pub fn link_up(&self, peer: NodeId) -> Vec<Input> {
-        let level = (self.moderated || self.has_contacts || self.has_calls || self.readers.is_some())
-            .then_some(Input::Level(peer, LEVEL));
-        std::iter::once(Input::LinkUp(peer)).chain(level).collect()
+        vec![Input::LinkUp(peer), Input::Level(peer, LEVEL)]
     }
 
     pub fn unlink(&mut self, a: NodeId, b: NodeId) {

@@ -8,9 +8,6 @@ use crate::{model::Timestamp, time::DAY};
 
 /// A registration lasts this many days after `iat`, unless the token has `push_exp`.
 const DEFAULT_DAYS: u32 = 30;
-/// The feature level from which `push_exp` takes effect. An older node ignores the logout of an expired token,
-/// so the registration would survive the logout.
-const CLAIM_LEVEL: u32 = 6;
 /// The feature level from which [`DEFAULT_DAYS`] takes effect. An older node forgets a logout before that time.
 const DEFAULT_LEVEL: u32 = 7;
 
@@ -35,10 +32,10 @@ impl PushLifetime {
     /// The end of a registration that is made at this feature level.
     #[must_use]
     pub fn end(&self, level: u32) -> Timestamp {
-        match level {
-            DEFAULT_LEVEL.. => self.claimed.unwrap_or(self.default),
-            CLAIM_LEVEL => self.claimed.unwrap_or(self.expires).max(self.expires),
-            _ => self.expires,
+        if level >= DEFAULT_LEVEL {
+            self.claimed.unwrap_or(self.default)
+        } else {
+            self.claimed.unwrap_or(self.expires).max(self.expires)
         }
     }
 

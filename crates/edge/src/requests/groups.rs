@@ -107,15 +107,7 @@ async fn call_naming(
     let user = &session.client.user;
     let (key, value) = names::authorship(user, group, name);
     requests.insert(0, (user.clone(), Request::Set { key, value, replaces: Timestamp::ZERO }));
-    for (index, answer) in session.hub.call_all(requests).await.into_iter().enumerate() {
-        // The first answer is that for the record. A cluster that is too old for records has no erasures
-        // either.
-        let lacks_records = index == 0 && matches!(answer, Err(Refused::Outdated(_)));
-        if !lacks_records {
-            answer.map_err(|why| ClientError::from(&why))?;
-        }
-    }
-    Ok(Response::Answer(Answer::Done))
+    call(session, requests).await
 }
 
 /// Applies a change and sends its notice to the members.
@@ -178,13 +170,7 @@ async fn count_invitations(
         .read(move |view| Ok(discussion::invitations(view, &key, &inviter, &users, friends_only, now)));
     let requests = read.await?.map_err(|why| ClientError::from(&why))?;
 
-    for answer in session.hub.call_all(requests).await {
-        match answer {
-            // During an upgrade, invitations are not counted.
-            Ok(_) | Err(Refused::Outdated(_)) => {}
-            Err(why) => return Err((&why).into()),
-        }
-    }
+    call(session, requests).await?;
     Ok(())
 }
 

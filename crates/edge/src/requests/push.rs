@@ -29,7 +29,7 @@ async fn register(session: &Session, requested: Registration) -> Result<(), Clie
 
     let push = &session.edge.features.push;
     let user = &session.client.user;
-    let registration = session.bound_to_token(requested).await?;
+    let registration = session.bound_to_token(requested);
     let valid = push.validate(user.app(), registration).await.map_err(|invalid| match invalid {
         Invalid::Field(name, why) => ClientError::field(name, why),
         Invalid::NotConfigured(_) => ClientError::new(Code::NotSupported, invalid.to_string()),

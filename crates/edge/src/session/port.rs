@@ -10,7 +10,7 @@ use crate::{
     protocol::{self, Response, ServerFrame, errors::Code},
 };
 use hongyan_core::{
-    calls::{self, Signal},
+    calls::Signal,
     log::{Body, ConversationSetting, Hint, Item, Recall, Vector},
     model::{Conversation, Message, MessageId, UserKey},
     read::{Attribute, Entry, GroupLimits},
@@ -93,9 +93,7 @@ impl Port for Session {
             window: self.client.window,
             nodes: &nodes,
             contacts: contacts.as_ref(),
-            has_calls: self.login.calls.is_some()
-                && self.edge.hub.level() >= calls::LEVEL
-                && self.rights().may(Action::Call),
+            has_calls: self.login.calls.is_some() && self.rights().may(Action::Call),
             takes_requests: state.first_requests.is_some(),
             rights: self.rights(),
         };

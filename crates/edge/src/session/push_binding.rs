@@ -5,27 +5,16 @@
 
 use super::Session;
 use crate::protocol::errors::ClientError;
-use hongyan_core::{
-    model::UserId,
-    rights::{self, Action},
-};
+use hongyan_core::{model::UserId, rights::Action};
 use hongyan_interfaces::push::{Registration, Removal, Service, fingerprint};
 
 impl Session {
     /// Gives a registration the device and the token of this session, and the end that the token allows.
-    pub(crate) async fn bound_to_token(
-        &self,
-        registration: Registration,
-    ) -> Result<Registration, ClientError> {
+    pub(crate) fn bound_to_token(&self, registration: Registration) -> Registration {
         let expires = self.login.push_lifetime.map(|lifetime| lifetime.end(self.hub.level()));
-        if expires.is_some() {
-            // A node of an older release does not know that registrations expire, and would go on notifying.
-            self.hub.require_level(rights::LEVEL).await.map_err(|why| ClientError::from(&why))?;
-        }
-
         let device = self.client.device.clone();
         let signed_with = Some(fingerprint(&self.login.secret));
-        Ok(Registration { device, signed_with, token_issued: Some(self.issued()), expires, ..registration })
+        Registration { device, signed_with, token_issued: Some(self.issued()), expires, ..registration }
     }
 
     /// Ends the native registrations of the device if the token of this session may not register. Web Push

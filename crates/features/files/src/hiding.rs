@@ -39,9 +39,9 @@ impl Files {
     }
 
     /// Whether a deleted file should only be hidden: a report keeps it, or its app has reports, of which
-    /// one may follow. Always `false` until all nodes are upgraded, because older ones would serve a hidden file.
+    /// one may follow.
     pub(super) fn may_be_reported(&self, id: FileId, owner: &UserKey) -> bool {
-        self.hub.level() >= files::LEVEL && (self.policy(owner).has_reports || self.is_held(id, owner))
+        self.policy(owner).has_reports || self.is_held(id, owner)
     }
 
     /// Whether a report keeps a file.

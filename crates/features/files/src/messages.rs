@@ -17,10 +17,7 @@
 
 use super::{Files, Result, uses::PAGE};
 use hongyan_core::{
-    files::{
-        self,
-        uses::{self, UseKey},
-    },
+    files::uses::{self, UseKey},
     log::{Item, Table},
     model::{Timestamp, UserKey},
     read::records,
@@ -54,14 +51,9 @@ impl Files {
         );
     }
 
-    /// Whether all nodes can read the records of uses.
-    fn is_tracking(&self) -> bool {
-        self.hub.level() >= files::LEVEL
-    }
-
     /// Whether the reader of the log is needed. A cluster without files saves its work.
     fn needs_reader(&self) -> bool {
-        self.is_tracking() && !self.index.lock().is_empty()
+        !self.index.lock().is_empty()
     }
 
     /// Records the uses in items as soon as they are stored.
@@ -70,9 +62,6 @@ impl Files {
         loop {
             let (items, has_missed_some) = stored.next().await;
             follow::ready(&self.hub).await;
-            if !self.is_tracking() {
-                continue;
-            }
             if self.follow_items(items).await.is_err() || has_missed_some {
                 self.scan_request.notify_one();
             }

@@ -12,7 +12,7 @@ use super::{
     record::{Found, Place, State, Stored},
 };
 use futures_util::{StreamExt as _, stream};
-use hongyan_core::files::{self, Cause, Ending, Lifetimes};
+use hongyan_core::files::{Cause, Ending, Lifetimes};
 use hongyan_core::model::UserKey;
 use hongyan_support::throttle::Throttle;
 use std::time::Duration;
@@ -286,8 +286,7 @@ impl Files {
             return Ok(());
         }
 
-        let is_reported = self.hub.level() >= files::LEVEL && self.is_held(id, &stored.owner);
-        if stored.state == State::Complete && is_reported {
+        if stored.state == State::Complete && self.is_held(id, &stored.owner) {
             return self.set_hidden(id, stored, Some(Cause::Deleted)).await;
         }
 

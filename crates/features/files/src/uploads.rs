@@ -19,7 +19,7 @@ use super::{
     source::{self, Source},
     spool::Spool,
 };
-use hongyan_core::files::{self, Digest, Record};
+use hongyan_core::files::{Digest, Record};
 use hongyan_core::{model::UserKey, rights::Policy};
 use scopeguard::ScopeGuard;
 use std::{collections::BTreeMap, time::Duration};
@@ -116,8 +116,6 @@ impl Files {
         self.wait_for_index().await?;
 
         let smallest = if self.bucket.is_some() { BUCKET_PART } else { DISK_PART };
-        // The messages with a file can be recorded only once all nodes can read such records.
-        let is_tracked = entrance != Entrance::Import && self.hub.try_level(files::LEVEL).await?;
         let key = if let Entrance::WithKey(key) = entrance { Some(key) } else { None };
         let mut stored = Stored {
             owner,
@@ -130,7 +128,7 @@ impl Files {
             place: Place::Disk(self.node),
             kept: false,
             key,
-            is_tracked,
+            is_tracked: entrance != Entrance::Import,
             hidden: None,
         };
 

@@ -20,8 +20,6 @@ use std::{collections::HashMap, sync::Arc, time::Duration};
 
 /// Records per read or write.
 const PAGE: usize = 5_000;
-/// The feature level that records with an end need. An older node would ignore them after a restart.
-const ENDING_LEVEL: u32 = 6;
 
 /// The value of a record. A record that lasts is stored as `true`.
 #[derive(Clone, Copy, Serialize, Deserialize)]
@@ -93,10 +91,7 @@ impl SignOuts {
         issued: Timestamp,
         ends: Option<Timestamp>,
     ) -> Result<(), Refused> {
-        let record = match ends {
-            Some(ends) if self.hub.level() >= ENDING_LEVEL => SignOut::Ending { ends },
-            _ => SignOut::Lasting(true),
-        };
+        let record = ends.map_or(SignOut::Lasting(true), |ends| SignOut::Ending { ends });
         let id = digest(user, issued);
         self.hub.set_record(Table::SIGN_OUTS, &UserKey::of_cluster(), &name(id), Some(&record)).await?;
         self.known.write().insert(id, record.end());

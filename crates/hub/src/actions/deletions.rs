@@ -96,10 +96,6 @@ impl Hub {
         senders: &[UserKey],
         message: Option<MessageId>,
     ) -> Result<(), ActionError> {
-        if self.level() < files::LEVEL {
-            return Ok(());
-        }
-
         let conversation = group.conversation();
         let records = senders.iter().map(|sender| files::deletions::record(sender, conversation, message));
         self.set(records.map(|(key, value)| (key, Some(value))).collect()).await

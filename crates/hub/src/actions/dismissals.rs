@@ -22,7 +22,7 @@ use hongyan_core::{
     },
     model::{Kind, Timestamp, UserKey},
     read,
-    replica::{MemberChange, Refused, Request},
+    replica::{MemberChange, Request},
     store::StoreError,
 };
 use serde::de::IgnoredAny;
@@ -57,7 +57,7 @@ impl Hub {
         // The holder of a lock must not wait for a quota.
         let hub = self.without_quota();
         let _locks = self.lock([&group.key]).await;
-        if group.kind == Kind::Group && hub.try_level(dismissal::LEVEL).await? {
+        if group.kind == Kind::Group {
             return hub.dismiss_at_once(group, Vec::new()).await;
         }
         hub.dismiss_gradually(group).await
@@ -89,7 +89,7 @@ impl Hub {
         let (mut settings, penalties_since) = read.await?;
 
         let (dismissal_key, mut dismissal_value) = self.dismissal_fact(group);
-        if group.kind == Kind::Chatroom && self.try_level(dismissal::LEVEL).await? {
+        if group.kind == Kind::Chatroom {
             let keeps_restriction = self.try_level(RESTRICTION_LEVEL).await?;
             let is_restriction = |key: &FactKey| matches!(key, FactKey::Group(GroupSetting::NeedsToken, _));
             settings.retain(|key| !read::outlasts_room(key) || (is_restriction(key) && !keeps_restriction));
@@ -103,12 +103,7 @@ impl Hub {
         if group.kind == Kind::Chatroom {
             facts.push((FactKey::Group(GroupSetting::Created, group.clone()), None));
         }
-        match self.set(facts).await {
-            // During an upgrade, the cluster refuses this fact, because older nodes cannot hide the messages.
-            // That is no error: the rest of the dismissal is done.
-            Err(ActionError::Refused(Refused::Outdated(_))) => {}
-            result => result?,
-        }
+        self.set(facts).await?;
 
         if group.kind == Kind::Chatroom {
             self.remove_ended_attributes(Some(group)).await?;
@@ -128,11 +123,11 @@ impl Hub {
         let (settings, hosted) =
             self.read(move |view| Ok((read::all_settings(view, &key)?, Group::read(view, &key)?))).await?;
 
-        // In this order: remove the settings, mark the dismissal as pending, record it as final (groups, from
-        // level 4), and end the group.
+        // In this order: remove the settings, mark the dismissal as pending, record it as final (only groups),
+        // and end the group.
         let mut facts: Vec<_> = settings.into_iter().map(|key| (key, None)).collect();
         facts.push((pending_key(group), Some(FactValue::Text("true".into()))));
-        if group.kind == Kind::Group && self.level() >= dismissal::LEVEL {
+        if group.kind == Kind::Group {
             let key = dismissal::key(group, self.node());
             let (previous, key) = self.read(move |view| Ok((view.store.fact(&key)?, key))).await?;
             facts.push((key, Some(dismissal::value(previous.as_ref()))));

@@ -9,7 +9,6 @@ use hongyan_core::{
     model::{Kind, Timestamp, UserKey},
     read::{self, View},
     replica::{Refused, Request},
-    rights,
     store::StoreError,
     time::HOUR,
 };
@@ -52,8 +51,6 @@ impl Hub {
                 Refused::Invalid(format!("the slow mode can be at most {MAX_SLOW_MODE} seconds")).into()
             );
         }
-        // All nodes of the cluster have to be new enough to know these settings.
-        self.require_level(rights::LEVEL).await?;
 
         let key = room.clone();
         let read = self.read(move |view| {

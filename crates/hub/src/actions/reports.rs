@@ -22,7 +22,6 @@ impl Hub {
         filed: Filed,
         has_webhook: bool,
     ) -> Result<(), ActionError> {
-        self.require_level(filed.level).await?;
         let mut requests = self.requests_to_set(filed.facts).await?;
         if has_webhook && let Some(name) = filed.event {
             // The event's field `group` carries the name of the report's record, and `users` the reported

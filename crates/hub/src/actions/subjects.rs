@@ -151,7 +151,6 @@ impl Hub {
     /// It is one decision and one write under the lock of the group. So at this node, no other preparation,
     /// no dismissal and no creation of a hosted group comes in between.
     pub async fn prepare_group(&self, wanted: &Preparation, max: usize) -> Result<Prepared, ActionError> {
-        self.require_level(FactKey::Group(GroupSetting::Subject, wanted.group.clone()).level()).await?;
         // Until this is dropped, no other call at this node takes the room that these users need.
         let _reserved = self.reserve(&wanted.group, &wanted.users, max).await?;
 

@@ -62,14 +62,14 @@ impl Hub {
     /// Revokes all tokens and invitations of a user, and ends the user's sessions and push registrations on
     /// all nodes.
     pub async fn sign_out(&self, user: &UserKey) -> Result<(), ActionError> {
-        self.set_together(account::sign_out(user, self.after_all_tokens(user).await?).into()).await
+        self.set(account::sign_out(user, self.after_all_tokens(user).await?).into()).await
     }
 
     /// Signs a user out, and refuses the user from now on. It can be repeated after an error.
     pub async fn remove_user(&self, user: &UserKey) -> Result<(), ActionError> {
         let mut facts = vec![(account::removal(user), Some(FactValue::Text("true".into())))];
         facts.extend(account::sign_out(user, self.after_all_tokens(user).await?));
-        self.set_together(facts).await?;
+        self.set(facts).await?;
         self.hint_groups_of(user).await
     }
 
@@ -78,7 +78,7 @@ impl Hub {
     pub async fn restore_user(&self, user: &UserKey) -> Result<(), ActionError> {
         let mut facts = Vec::from(account::sign_out(user, self.after_all_tokens(user).await?));
         facts.push((account::removal(user), None));
-        self.set_together(facts).await?;
+        self.set(facts).await?;
         self.hint_groups_of(user).await
     }
 
@@ -99,12 +99,5 @@ impl Hub {
         // connect.
         let _ = self.set(hints.collect()).await;
         Ok(())
-    }
-
-    /// Sets facts. It sets none if one of them needs a higher feature level than the cluster has.
-    async fn set_together(&self, facts: Vec<(FactKey, Option<FactValue>)>) -> Result<(), ActionError> {
-        let level = facts.iter().map(|(key, _)| key.level()).max().unwrap_or_default();
-        self.require_level(level).await?;
-        self.set(facts).await
     }
 }

@@ -9,8 +9,7 @@ pub trait EventListener: Send + Sync + 'static {
     fn wants(&self, app: &str) -> bool;
     /// Whether the back end of an app gets the events of [blocks](crate::blocks).
     fn wants_blocks(&self, app: &str) -> bool;
-    /// Takes an event that the log cannot take, because the store is full or the cluster's feature level is
-    /// too low.
+    /// Takes an event that the log cannot take, because the store is full.
     fn unstored(&self, event: &Event);
 }
 

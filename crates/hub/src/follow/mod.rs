@@ -22,7 +22,6 @@ use hongyan_core::{
     log::{FactKey, Item},
     model::Timestamp,
     read::Position,
-    replica::Refused,
     store::StoreError,
 };
 use readers::{Reader, Remaining};
@@ -38,9 +37,6 @@ const MIN_PAUSE: Duration = Duration::from_millis(5);
 const MAX_PAUSE: Duration = Duration::from_secs(5);
 /// How often a reader looks for absent authors, and repeats a read that has failed.
 const CHECK_INTERVAL: Duration = Duration::from_secs(1);
-/// A new cluster needs a moment to reach its feature level. For this time, a reader does not warn that the
-/// level is too low to store its position.
-const LEVEL_GRACE: Duration = Duration::from_secs(10);
 /// How often a reader checks whether the node is ready, or whether it is time to store its position.
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
@@ -281,7 +277,6 @@ fn hand_out(
 /// Stores the reader's position after it has advanced, as often as the follower allows. Never returns.
 async fn save(hub: &Hub, reader: &Reader) {
     let started = Instant::now();
-    let mut has_warned = false;
     loop {
         while reader.follower.lock().unsaved().is_none() {
             reader.progress.notified().await;
@@ -289,18 +284,8 @@ async fn save(hub: &Hub, reader: &Reader) {
 
         let due = reader.follower.lock().due(steady(started));
         if let Some(unsaved) = due {
-            let result = reader.store(hub, &unsaved).await;
-            if let Err(error @ Refused::Outdated(_)) = result
-                && started.elapsed() > LEVEL_GRACE
-                && !has_warned
-            {
-                has_warned = true;
-                tracing::warn!(
-                    reader = &*reader.name,
-                    %error,
-                    "cannot store the position of a reader. A restart loses its unsent events"
-                );
-            }
+            // After a failure, the position stays unsaved, and the next round tries again.
+            let _ = reader.store(hub, &unsaved).await;
         }
         sleep(POLL_INTERVAL).await;
     }

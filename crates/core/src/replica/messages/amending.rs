@@ -32,8 +32,6 @@ use crate::{
 };
 use std::{collections::BTreeSet, sync::Arc};
 
-/// The feature level that amendments need: from this level on, all nodes can read them.
-const AMENDMENT_LEVEL: u32 = 2;
 /// Maximum number of amendments of one message. Its sender can always make [`MAX_PER_USER`].
 const MAX_PER_MESSAGE: usize = 5_000;
 /// Maximum number of amendments that one user makes to one message through clients.
@@ -355,7 +353,6 @@ impl Replica {
         state: Option<MessageState>,
     ) -> Result<Attempt, Refused> {
         let AmendRequest { conversation, id, change, .. } = request;
-        self.require_level(turn, AMENDMENT_LEVEL, &[])?;
 
         if change.is_personal() {
             // `Amend::Clear` also hides all older messages. With an id from the future, it would hide

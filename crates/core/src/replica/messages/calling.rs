@@ -4,7 +4,7 @@
 //! cached, so a block or a third member stops a call at its next signal.
 
 use crate::{
-    calls::{self, Change, Decision, Invitation, Reason, Signal, Step},
+    calls::{Change, Decision, Invitation, Reason, Signal, Step},
     log::{Amend, Amendment, Item},
     model::{CallMark, Content, Conversation, DeviceId, Flags, Marks, MessageId, UserId, UserKey},
     read::calls::{CallQuery, Extra, FoundCall},
@@ -55,8 +55,6 @@ impl Replica {
         record: &Outgoing,
         state: Option<MessageState>,
     ) -> Result<Attempt, Refused> {
-        self.require_level(turn, calls::LEVEL, &[])?;
-
         let conversation = &Conversation { kind: record.kind, target: record.to.clone() };
         let request = CallRequest { caller, user, conversation, id: MessageId::of(user, record.cid) };
         if self.writer.is_pending(request.id) {
@@ -100,7 +98,6 @@ impl Replica {
         state: Option<MessageState>,
     ) -> Result<Attempt, Refused> {
         let CallRequest { caller, user, id, .. } = request;
-        self.require_level(turn, calls::LEVEL, &[])?;
 
         // The decision depends on the user's earlier steps, so they have to be on the disk.
         if self.writer.is_pending(id) || self.writer.is_amending(UserId::of(user), id) {

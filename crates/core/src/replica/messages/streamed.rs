@@ -25,8 +25,6 @@ use open::{MAX_SILENCE, RETRY_DELAY, Stream, Streams, escaped};
 use serde::{Deserialize, Serialize};
 use std::{ops::Bound, sync::Arc, time::Duration};
 
-/// The feature level that streamed messages need. A peer below it does not know their frames.
-const PIECE_LEVEL: u32 = 2;
 /// Longest duration of a stream.
 const MAX_DURATION: Duration = HOUR;
 /// Maximum number of open streams that one user has through clients.
@@ -79,7 +77,6 @@ impl Replica {
         new: &NewPiece,
         state: Option<MessageState>,
     ) -> Result<Attempt, Refused> {
-        self.require_level(turn, PIECE_LEVEL, &[])?;
         self.streams.check_writer(caller, new.id)?;
         let head = self.head_for(turn, caller, user, new)?;
 
@@ -169,7 +166,7 @@ impl Replica {
             Piece { id: new.id, seq: new.seq, text: new.text.clone(), head: is_whole.then_some(head) };
         self.streams.add(turn.steady, &piece, MAX_SILENCE)?;
         for peer in self.replication.linked() {
-            self.send_piece(turn, peer, Frame::Piece(piece.clone()));
+            turn.send(peer, Frame::Piece(piece.clone()));
         }
         self.show_piece(turn, piece, caller);
         Ok(())
@@ -194,7 +191,7 @@ impl Replica {
     fn refuse_for_missing_pieces(&mut self, turn: &mut Turn, caller: Caller, id: MessageId) -> Refused {
         if matches!(caller, Caller::Api(_)) && self.streams.ask(turn.steady, id) {
             for peer in self.replication.linked() {
-                self.send_piece(turn, peer, Frame::WantText(id));
+                turn.send(peer, Frame::WantText(id));
             }
         }
         Refused::OutOfOrder
@@ -205,9 +202,11 @@ impl Replica {
     pub(in crate::replica) fn hand_over_streams(&mut self, turn: &mut Turn) {
         let Streams { open, handovers, .. } = &mut self.streams;
         handovers.retain(|peer, (after, due)| {
-            // Nothing can be sent now. The handover stays while the link is up.
-            if turn.steady < *due || !self.cluster.supports(*peer, PIECE_LEVEL) {
-                return self.replication.linked().any(|linked| linked == *peer);
+            if !self.replication.linked().any(|linked| linked == *peer) {
+                return false;
+            }
+            if turn.steady < *due {
+                return true;
             }
 
             *due = turn.steady.plus(HANDOVER_EVERY);
@@ -249,13 +248,6 @@ impl Replica {
         Ok(Arc::new(self.message(turn, user, out)))
     }
 
-    /// Sends a frame about a stream, unless the peer is too old for it and would close the link.
-    fn send_piece(&self, turn: &mut Turn, peer: NodeId, frame: Frame) {
-        if self.cluster.supports(peer, PIECE_LEVEL) {
-            turn.send(peer, frame);
-        }
-    }
-
     /// Takes a piece from another node. If earlier ones are missing, asks it for the whole text.
     pub(in crate::replica) fn heard_piece(&mut self, turn: &mut Turn, from: NodeId, piece: Piece) {
         let last_seq = self.streams.open.get(&piece.id).map(|stream| stream.seq);
@@ -273,14 +265,14 @@ impl Replica {
                 self.show_piece(turn, piece, Caller::Api(0));
             }
         } else if self.streams.ask(turn.steady, piece.id) {
-            self.send_piece(turn, from, Frame::WantText(piece.id));
+            turn.send(from, Frame::WantText(piece.id));
         }
     }
 
     /// Another node asks for the whole text of a stream.
     pub(in crate::replica) fn text_wanted(&self, turn: &mut Turn, from: NodeId, id: MessageId) {
         if let Some(stream) = self.streams.open.get(&id) {
-            self.send_piece(turn, from, Frame::Piece(stream.whole(id)));
+            turn.send(from, Frame::Piece(stream.whole(id)));
         }
     }
 

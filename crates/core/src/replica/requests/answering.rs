@@ -10,8 +10,8 @@ use crate::{
     },
     model::{Clock, Kind, Message, Timestamp, UserId, UserKey},
     replica::{
-        Answer, Caller, Effect, Frame, IMPORT_LEVEL, MessageState, Refused, Replica, Request, RoomEventKind,
-        SessionId, Turn,
+        Answer, Caller, Effect, Frame, MessageState, Refused, Replica, Request, RoomEventKind, SessionId,
+        Turn,
         rooms::TOO_MANY_ROOMS,
         sessions::user::{MAX_GROUPS, User},
     },
@@ -115,8 +115,8 @@ impl Replica {
                 self.recent.clear();
                 Answer::Done
             }
-            Request::Level { level, without } => {
-                self.require_level(turn, *level, without)?;
+            Request::Level(level) => {
+                self.require_level(turn, *level)?;
                 Answer::Done
             }
             Request::MayJoin => self.may_join_group(user)?,
@@ -167,14 +167,11 @@ impl Replica {
         if !message.is_imported() || message.at.since(turn.now) > Clock::MAX_SKEW {
             return Err(Refused::BadTime { now: turn.now });
         }
-        self.require_level(turn, IMPORT_LEVEL, &[])?;
 
         self.write(turn, caller, Body::Message(message.clone()))
     }
 
     fn write_event(&mut self, turn: &mut Turn, caller: Caller, event: &Event) -> Result<Attempt, Refused> {
-        self.require_level(turn, Event::LEVEL, &[])?;
-
         let event = Event { at: self.clock.tick(turn.now), ..event.clone() };
         self.write(turn, caller, Body::Event(Box::new(event)))
     }
@@ -189,7 +186,10 @@ impl Replica {
         value: Option<&FactValue>,
         replaces: Timestamp,
     ) -> Result<Attempt, Refused> {
-        self.require_level(turn, key.level(), &[])?;
+        self.require_level(turn, key.level())?;
+        if let (FactKey::Forgotten(node), Some(_)) = (key, value) {
+            self.require_stopped(*node)?;
+        }
 
         let now = self.clock.tick(turn.now);
         let at = match (key, value) {

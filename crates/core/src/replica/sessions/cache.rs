@@ -140,7 +140,7 @@ impl Sessions {
             // These can concern any sender, so all cached permissions for private messages are dropped. The
             // record without a name switches a white list on or off.
             FactKey::Record(Table::WHITE_LISTS, _, name) if name.is_empty() => self.receiver_changes += 1,
-            FactKey::Record(Table::DEACTIVATED, ..) | FactKey::Level(_) => self.receiver_changes += 1,
+            FactKey::Record(Table::DEACTIVATED, ..) => self.receiver_changes += 1,
             FactKey::Record(Table::FRIENDS, owner, other) => {
                 self.check_again(sibling(other), Kind::Private, Some(owner.id()));
                 self.check_again(UserId::of(owner), Kind::Private, Some(other));

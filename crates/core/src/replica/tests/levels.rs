@@ -2,9 +2,9 @@
 
 use super::*;
 use crate::{
-    log::{Fact, FactKey, FactValue, GroupKey, GroupSetting, Table},
+    log::{Fact, FactKey, FactValue, Table},
     read::{Position, cluster},
-    replica::{Backlog, LEVEL},
+    replica::{BASE_LEVEL, Backlog, LEVEL},
     time::SECOND,
 };
 
@@ -42,8 +42,9 @@ impl Node {
     }
 }
 
-fn dismissal() -> FactKey {
-    FactKey::Group(GroupSetting::Dismissed, GroupKey::new(Kind::Group, user("club")))
+/// A fact that needs [`LEVEL`].
+fn deletion() -> FactKey {
+    FactKey::Record(Table::DELETIONS, user("club"), "1".into())
 }
 
 #[test]
@@ -56,17 +57,27 @@ fn a_node_without_peers_raises_the_level_once() {
 }
 
 #[test]
+fn older_data_gets_the_base_level_without_the_other_nodes() {
+    let mut east = Node::restart(3).load();
+    east.wait(4_000_000);
+    east.wait(1_000_000);
+    assert!(east.store.fact(&FactKey::Level(BASE_LEVEL)).unwrap().is_some());
+    assert_eq!(east.replica.level(), BASE_LEVEL);
+    assert_eq!(east.replica.outdated(), [WEST, NORTH]);
+}
+
+#[test]
 fn the_level_rises_with_the_last_upgrade_and_then_keeps_old_nodes_out() {
     let mut east = Node::restart(3).load();
     east.link_at(WEST, LEVEL);
     assert_eq!(east.replica.outdated(), [NORTH], "it is not linked");
-    east.link_at(NORTH, 0);
-    assert_eq!((east.set_now(dismissal()), east.has_level()), (Some(Refused::Outdated(NORTH)), false));
+    east.link_at(NORTH, BASE_LEVEL);
+    assert_eq!((east.set_now(deletion()), east.has_level()), (Some(Refused::Outdated(NORTH)), false));
     east.feed(Input::LinkDown(NORTH));
     east.link_at(NORTH, LEVEL);
     assert!(east.has_level() && east.replica.outdated().is_empty());
-    assert_eq!(east.set_now(dismissal()), None);
-    east.link_at(NodeId(4), 0);
+    assert_eq!(east.set_now(deletion()), None);
+    east.link_at(NodeId(4), BASE_LEVEL);
     let closed = east
         .effects
         .iter()
@@ -76,12 +87,9 @@ fn the_level_rises_with_the_last_upgrade_and_then_keeps_old_nodes_out() {
 
 #[test]
 fn lost_nodes_can_be_forgotten_together_and_can_return() {
-    let (mut east, lost) = (Node::restart(4).load(), vec![NORTH, NodeId(4)]);
+    let (mut east, lost) = (Node::restart(4).load(), [NORTH, NodeId(4)]);
     east.link_at(WEST, LEVEL);
-    let level = |without: &[NodeId]| Request::Level { level: 1, without: without.to_vec() };
-    assert!(matches!(east.refusal(level(&[WEST])), Some(Refused::NotAllowed(_))));
-    assert_eq!(east.refusal(level(&[NORTH])), Some(Refused::Outdated(NodeId(4))));
-    assert_eq!(east.refusal(level(&lost)), None);
+    assert!(matches!(east.set_now(FactKey::Forgotten(WEST)), Some(Refused::NotAllowed(_))));
     assert!(lost.iter().all(|node| east.set_now(FactKey::Forgotten(*node)).is_none()));
 
     let options = Options { founders: Some(1), ..Options::alone(NodeId(1)) };

@@ -1,6 +1,6 @@
 //! How stores treat items that are old, superseded or unknown.
 
-use crate::log::{Body, Fact, Item, ItemId};
+use crate::log::{Body, ConversationSetting, Fact, FactKey, GroupSetting, Item, ItemId};
 use std::sync::Arc;
 
 /// The body of a placeholder: the number 65,535 in place of a kind of item.
@@ -19,12 +19,26 @@ pub fn is_kept(item: &Item, valid: Option<&Fact>) -> bool {
     (item.id.series.facts || item.body.is_fact()) && !is_superseded(item, valid)
 }
 
-/// Whether a version at feature level 0 stores this item without indexing it.
+/// Whether release 0.1 has stored this item without indexing it.
 #[must_use]
 pub fn is_recent_kind(item: &Item) -> bool {
     match &item.body {
         Body::Message(_) | Body::Read(_) | Body::Recall(_) | Body::Membership(_) | Body::Event(_) => false,
-        Body::Fact(key, _) => key.level() > 0,
+        Body::Fact(key, _) => matches!(
+            key,
+            FactKey::Level(_)
+                | FactKey::Forgotten(_)
+                | FactKey::Invited(..)
+                | FactKey::Record(..)
+                | FactKey::Group(
+                    GroupSetting::Dismissed
+                        | GroupSetting::SlowMode
+                        | GroupSetting::NeedsToken
+                        | GroupSetting::Subject,
+                    _
+                )
+                | FactKey::Conversation(ConversationSetting::MarkedUnread, ..)
+        ),
         Body::Amendment(_) => true,
         Body::Unreadable => !is_placeholder(item),
     }

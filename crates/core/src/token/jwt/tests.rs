@@ -80,17 +80,17 @@ fn push_outlives_a_token_by_default_from_level_7_on() {
     let app = json!({ "groups": true, "push": true });
     let guest = json!({ "groups": true, "push": true, "guest": true });
 
-    // The seconds after `iat` at the levels 5, 6 and 7, and how long a logout is kept.
+    // The seconds after `iat` at the levels 6 and 7, and how long a logout is kept.
     for (changes, expected) in [
-        (json!({ "scope": app }), [HOUR, HOUR, MONTH, MONTH]),
-        (json!({ "scope": app, "exp": IAT + 2 * MONTH }), [2 * MONTH; 4]),
-        (json!({ "scope": app, "push_exp": IAT + 2 * HOUR }), [HOUR, 2 * HOUR, 2 * HOUR, 2 * HOUR]),
-        (json!({ "scope": app, "push_exp": IAT + 60 }), [HOUR, HOUR, 60, HOUR]),
-        (json!({ "scope": guest }), [HOUR; 4]),
-        (json!({ "scope": { "groups": true } }), [HOUR; 4]),
+        (json!({ "scope": app }), [HOUR, MONTH, MONTH]),
+        (json!({ "scope": app, "exp": IAT + 2 * MONTH }), [2 * MONTH; 3]),
+        (json!({ "scope": app, "push_exp": IAT + 2 * HOUR }), [2 * HOUR; 3]),
+        (json!({ "scope": app, "push_exp": IAT + 60 }), [HOUR, 60, HOUR]),
+        (json!({ "scope": guest }), [HOUR; 3]),
+        (json!({ "scope": { "groups": true } }), [HOUR; 3]),
     ] {
         let lifetime = check(&token(&changes)).unwrap().push_lifetime().unwrap();
-        let ends = [lifetime.end(5), lifetime.end(6), lifetime.end(7), lifetime.latest_end()];
+        let ends = [lifetime.end(6), lifetime.end(7), lifetime.latest_end()];
         assert_eq!(ends.map(|end| end.since(NOW).as_secs()), expected, "{changes}");
     }
     assert_eq!(check(&token(&json!({}))).unwrap().push_lifetime(), None);

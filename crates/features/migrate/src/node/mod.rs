@@ -29,7 +29,7 @@ use hongyan_core::{
     log::{Audience, Hint, Vector},
     model::{Message, Timestamp, UserKey},
     read::View,
-    replica::{IMPORT_LEVEL, Refused, Request},
+    replica::{Refused, Request},
     store::Result as StoreResult,
 };
 use hongyan_hub::{Author, Hub, apps::SharedApps};
@@ -49,9 +49,6 @@ const POLL_INTERVAL: Duration = Duration::from_millis(20);
 const MAX_STORE_WAIT: Duration = Duration::from_secs(30);
 /// Users count as chatting for this long after a message.
 const CHAT_TIME: Duration = Duration::from_secs(3);
-/// The feature level that all nodes need before `--complete` can *withdraw* what earlier imports have made.
-/// Older nodes would take a withdrawn membership for a leave, which ends roles and nicknames.
-const WITHDRAWAL_LEVEL: u32 = 4;
 /// How long a node can take to notice an app that was just added to its file.
 const NEW_APP_DELAY: Duration = Duration::from_secs(3);
 
@@ -235,10 +232,6 @@ impl Importer {
     }
 
     async fn run(&self, rules: Arc<Rules>, task: Task) -> Result<Answer, Refused> {
-        if rules.settings.mode != Mode::Verify {
-            let level = if rules.settings.is_complete { WITHDRAWAL_LEVEL } else { IMPORT_LEVEL };
-            self.hub.require_level(level).await?;
-        }
         self.wait_for_store().await?;
 
         match task {

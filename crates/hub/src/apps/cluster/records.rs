@@ -103,9 +103,6 @@ impl ClusterApps {
     }
 
     pub(super) async fn write_app(&self, key: &str, stored: &Stored) -> anyhow::Result<()> {
-        // All nodes have to be able to read the app's settings, which its feature level expresses.
-        self.hub.require_level(stored.app.level()).await.map_err(crate::ActionError::from)?;
-
         let sealed = self.cipher.seal(key, stored.encode(self.hub.level())?)?;
         self.write_records(key, Some(sealed)).await
     }
