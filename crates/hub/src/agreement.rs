@@ -217,16 +217,12 @@ impl Agreement {
                 peer.comparison.link_up();
             }
 
-            // A node of release 0.3 has no findings, and does not compare.
-            let peer_compares = self.peer_findings.lock().contains_key(&id);
-            if peer_compares {
-                self.step(peer, horizon, &mut cost).await;
-            }
+            self.step(peer, horizon, &mut cost).await;
         }
         cost
     }
 
-    /// The version vector of the items that were compared with all peers that compare. `None` while any node
+    /// The version vector of the items that were compared with all peers. `None` while any node
     /// is not linked.
     ///
     /// It starts from all that this node and the linked ones have, and intersects that with the progress of
@@ -281,9 +277,7 @@ impl Agreement {
         // Retention on a third node may have deleted the item before this node copied from there. Asking the
         // others about an empty range adds their horizons, so that the next step finds no such difference.
         if !differences.is_empty() && peer.comparison.lasting().is_none() {
-            let others: Vec<_> =
-                self.peer_findings.lock().keys().copied().filter(|other| *other != id).collect();
-            for other in others {
+            for other in self.calls.linked().into_iter().filter(|other| *other != id) {
                 self.exchange(other, Range::default(), horizon, cost).await;
             }
         }

@@ -166,8 +166,6 @@ impl Kind {
 }
 
 /// Something that an operator has to solve. Its JSON also has the `remedy` and the `link` of its kind.
-///
-/// Nodes of release 0.4 send and read only `kind` and `text`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(into = "Published")]
 pub struct Problem {

@@ -32,7 +32,7 @@ pub struct Refusal {
 }
 
 impl Refusal {
-    /// Its code. Nodes of release 0.3 record none for the server API.
+    /// Its code. `None` if only a newer node knows it.
     #[must_use]
     pub fn code(&self) -> Option<Code> {
         let (word, _) = self.reason.trim_start_matches(SERVER_API).split_once(':')?;

@@ -155,7 +155,7 @@ impl Healing {
         let timeout = if verifies { VERIFY_TIMEOUT } else { 2 * ARRIVAL_TIMEOUT };
         match self.services.calls.call::<_, Result<(), String>>(peer, VOUCH, &question, timeout).await {
             Ok(answer) => answer.map(|()| question.vector).map_err(|why| anyhow!(why)),
-            Err(_) => bail!("a peer does not answer, runs an older version, or uses a database"),
+            Err(_) => bail!("a peer does not answer, or uses a database"),
         }
     }
 

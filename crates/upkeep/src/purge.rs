@@ -172,7 +172,6 @@ impl Purge {
     async fn purge_cluster(&self, name: &(dyn Fn(NodeId) -> String + Sync)) -> (Vec<String>, bool) {
         let calls = &self.services.calls;
         let prepare = |node| calls.call::<_, Option<()>>(node, PREPARE, &(), TIMEOUT);
-        // A node of version 0.4 does not know this call.
         join_all(calls.linked().into_iter().map(prepare)).await;
 
         let first = self.purge_node().await;

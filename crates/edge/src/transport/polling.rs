@@ -36,8 +36,7 @@ use tokio::sync::{Notify, Semaphore};
 
 /// Bytes of the signature in a session's secret.
 const SIGNATURE_BYTES: usize = 8;
-/// The digits of a session's secret that are the same for all sessions of a user. Nodes of release 0.3 put
-/// random ones there.
+/// The digits of a session's secret that are the same for all sessions of a user.
 const USER_TAG: std::ops::Range<usize> = 8..16;
 /// Seconds for which the last response of an ended session is kept after the client's last request.
 const KEEP_ENDED_SECONDS: u32 = 10;

@@ -66,7 +66,6 @@ impl Push {
         };
         let push = self.clone();
         self.spawn(async move {
-            // Nodes of release 0.2 refuse the call.
             let told =
                 peers.into_iter().map(|peer| push.calls.call::<_, ()>(peer, WITHDRAW, &causes, TIMEOUT));
             tokio::join!(join_all(told), push.withdraw(&causes));
