@@ -113,12 +113,8 @@ const fn describe_schema(schema: Schema) -> &'static str {
     match schema {
         Schema::Missing => "The first node will create the tables.",
         Schema::Older => {
-            "The tables have an older format. Stop all nodes of older versions. The next node that starts \
-             will upgrade the tables."
-        }
-        Schema::Unindexed => {
-            "The next node that starts will add indexes to the tables. Nodes of older versions can keep \
-             running."
+            "The tables have an older format. Stop all nodes of releases before 0.6. The next node that \
+             starts will upgrade the tables."
         }
         Schema::Current => "The tables are up to date.",
     }

@@ -1,48 +1,45 @@
-//! Tables and triggers that old versions of Hongyan do not know: those at feature level 0, the number that
-//! says which data a version can read. Such nodes can start and write until the cluster's level rises:
-//! triggers keep the tables correct, whoever writes.
+//! The tables that release 0.1 lacked, and the conversion that fills them once.
 //!
-//! * `second_rows`: the rows of a history that are not messages. It inherits from `history`, so that older
-//!   nodes read and delete its rows there. A trigger redirects those that they insert.
+//! * `second_rows`: the rows of a history that are not messages. It inherits from `history`, and a trigger
+//!   redirects those that a node inserts there.
 //! * `user_groups`: the latest join or leave of each user and group, written by a trigger. `sort` is its key
 //!   in the lists, see `codec`.
-//! * `user_names`: for the key of a `Name` fact, its key in the list of names. SQL cannot compute this, so a
-//!   trigger leaves it empty for older nodes.
-//! * `notes`: see [`Note`](hongyan_core::store::Note). Keys from 128 on record the progress of this module
-//!   and of `unindexed`.
+//! * `user_names`: for the key of a `Name` fact, its key in the list of names.
+//! * `notes`: see [`Note`](hongyan_core::store::Note). Keys from 128 on record the progress of the conversion.
 //!
 //! To *list* a group or a name is to write its row in `user_groups` or `user_names`. The first node that
-//! starts fills the new tables in short transactions, between which other nodes write. If it stops, the next
-//! one continues.
+//! starts converts the tables in short transactions. If it stops, the next one continues.
 
 use super::{
     error::malformed,
     rows::Rows,
     run,
     session::{Error, Session},
-    tail,
+    tail, unindexed,
 };
 use crate::codec::{self, FACTS, NOTES};
-use hongyan_core::{log::FactKey, store::Result};
+use hongyan_core::{
+    log::FactKey,
+    store::{Indexer, Result},
+};
 use std::time::{Duration, Instant};
 use tokio::runtime::Runtime;
 use tokio_postgres::Row;
 
 pub(super) const TABLES: [&str; 4] = ["second_rows", "notes", "user_names", "user_groups"];
 
-/// Values of the row `additions` in `meta`: the tables exist, and they are filled.
+/// Values of the row `additions` in `meta`: the tables exist, they are filled, and all that release 0.1 has
+/// written is indexed.
 pub(super) const CREATED: i64 = 1;
 pub(super) const FILLED: i64 = 2;
-
-/// A transaction that writes `user_names` itself turns this setting on, so that the trigger does nothing.
-pub(super) const LISTS_NAMES: &str = "hongyan.lists_names";
+const CONVERTED: i64 = 3;
 
 /// Rows, and blocks of 8 KiB, that one transaction reads.
 const ROWS: i64 = 2_000;
 const BLOCKS: i64 = 128;
 const REPORT_EVERY: Duration = Duration::from_secs(10);
 
-/// Keys of the notes that record the progress of [`fill`]: the last key of `groups` and of `facts` that was
+/// Keys of the notes that record the progress of [`convert`]: the last key of `groups` and of `facts` that was
 /// listed.
 const GROUPS_LISTED: &[u8] = &[128];
 const NAMES_LISTED: &[u8] = &[129];
@@ -117,29 +114,44 @@ fn create_triggers() -> String {
             {list_groups}; return null; end $$;
         create trigger list_groups after insert on groups referencing new table as added
             for each statement execute function hongyan_list_groups();
-        create or replace function hongyan_list_name() {TRIGGER_FUNCTION} as $$ begin
-            insert into user_names values (new.key, '') on conflict (key) do update set value = '';
-            return null;
-        end $$;
-        create trigger list_name after insert or update on facts for each row
-            when (get_byte(new.key, 0) = 4 and current_setting('{LISTS_NAMES}', true) is distinct from 'on')
-            execute function hongyan_list_name();
         alter table only history enable always trigger second_row;
-        alter table groups enable always trigger list_groups;
-        alter table facts enable always trigger list_name;"
+        alter table groups enable always trigger list_groups;"
     )
 }
 
-/// Fills the tables with what was written before the triggers existed.
-pub(super) fn fill(runtime: &Runtime, session: &mut Session) -> Result<()> {
+/// Does what is left of the conversion. `progress` is the row `additions` in `meta`.
+pub(super) fn convert(
+    runtime: &Runtime,
+    session: &mut Session,
+    indexer: Indexer,
+    progress: i64,
+) -> Result<()> {
+    if progress >= CONVERTED {
+        return Ok(());
+    }
+
     let mut reported = Instant::now();
     let mut report = |table: &str| {
         if reported.elapsed() >= REPORT_EVERY {
             reported = Instant::now();
-            tracing::info!(table, "filling a new table");
+            tracing::info!(table, "converting the tables");
         }
     };
 
+    if progress < FILLED {
+        fill(runtime, session, &mut report)?;
+    }
+    while run(runtime, complete_names(session))? {
+        report("user_names");
+    }
+    while unindexed::check_page(runtime, session, indexer)? {
+        report("log");
+    }
+    run(runtime, mark_as_converted(session))
+}
+
+/// Fills the tables with what was written before they existed.
+fn fill(runtime: &Runtime, session: &mut Session, mut report: impl FnMut(&str)) -> Result<()> {
     while run(runtime, fill_groups(session))? {
         report("user_groups");
     }
@@ -153,14 +165,13 @@ pub(super) fn fill(runtime: &Runtime, session: &mut Session) -> Result<()> {
         run(runtime, move_second_rows(session, first))?;
         report("second_rows");
     }
-
-    run(runtime, mark_as_filled(session))
+    Ok(())
 }
 
-async fn mark_as_filled(session: &mut Session) -> Result<(), Error> {
+async fn mark_as_converted(session: &mut Session) -> Result<(), Error> {
     tail::lock(session).await?;
     let sql = "update meta set value = greatest(value, $1) where key = 'additions'";
-    session.query(sql, &[&FILLED]).await?;
+    session.query(sql, &[&CONVERTED]).await?;
     session.end("commit").await
 }
 
@@ -207,13 +218,15 @@ async fn fill_names(session: &mut Session) -> Result<bool, Error> {
     Ok(true)
 }
 
-/// Lists some of the names that older nodes have written. The trigger has left their values empty.
-pub(super) async fn complete_names(session: &mut Session) -> Result<(), Error> {
+/// Lists the next names that release 0.1 has written beside a later one. Their values in `user_names` are
+/// empty. Returns whether there may be more.
+async fn complete_names(session: &mut Session) -> Result<bool, Error> {
     let end = tail::lock(session).await?.end;
     let sql = "select key, (select value from facts where facts.key = user_names.key) \
         from user_names where value = '' limit $1";
     let facts = session.query(sql, &[&ROWS]).await?;
-    names(&facts)?.commit(session, end.seq, &end).await
+    names(&facts)?.commit(session, end.seq, &end).await?;
+    Ok(!facts.is_empty())
 }
 
 /// The rows of `user_names` for keys and values of `Name` facts.

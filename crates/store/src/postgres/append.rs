@@ -11,12 +11,10 @@ use super::{
     rows::Rows,
     session::{Error, Purpose, Session},
     tail::{self, Locked},
-    unindexed,
 };
-use crate::codec::NOTES;
 use hongyan_core::{
     log::{Item, ItemId},
-    store::{Appended, Batch, Plan, Result, Seq, State, StoreError, index::is_recent_kind},
+    store::{Appended, Batch, Plan, Result, Seq, State, StoreError},
 };
 use std::{
     sync::Arc,
@@ -28,8 +26,6 @@ use std::{
 const QUERY_EVERY: Duration = Duration::from_millis(500);
 /// Soft limit on the number of cached items returned per append. Commits are never split.
 const MAX_CACHED: usize = 16_384;
-/// After this many items, a batch also records how far the log is checked, see `unindexed`.
-const RECORD_CHECKED_EVERY: u64 = 4_096;
 
 /// The write connection and this node's read progress.
 pub(super) struct Writer {
@@ -118,7 +114,6 @@ impl Postgres {
         }
 
         let mut new = Appended { state: self.state.read().clone(), ..Appended::default() };
-        let start = new.state.seq;
         // Use a lock that is already held. Take none if this node first has to read on, or if the log already
         // has all items of the batch.
         let locked = match session.locked.take() {
@@ -132,13 +127,6 @@ impl Postgres {
             None => self.catch_up(writer, session, batch, &mut new)?,
         }
 
-        // An older node may have stored items without being able to index them.
-        let from_others = (start + 1..).zip(&new.items[..new.others]);
-        let recent: Vec<_> = from_others
-            .filter(|(_, item)| is_recent_kind(item))
-            .map(|(seq, item)| (seq, item.clone()))
-            .collect();
-        unindexed::index(self.runtime()?, session, self.indexer, &recent)?;
         writer.last = new.items.last().map(|item| item.id).or(writer.last);
 
         let mut state = self.state.write();
@@ -161,7 +149,7 @@ impl Postgres {
         tail::check(&new.state, &locked.end)?;
         writer.queried = Instant::now();
         // Write before reading, so that other nodes get the lock sooner.
-        let (end, written) = self.write(session, locked, batch, new.state.seq)?;
+        let (end, written) = self.write(session, locked, batch)?;
         new.commit = writer.key.encode(&written, &end);
 
         let before = locked.end.seq;
@@ -227,24 +215,17 @@ impl Postgres {
 
     /// Writes a batch to the locked log, and commits. Returns the new end of the log and the items that were
     /// new.
-    ///
-    /// * `checked`: the position up to which this node has read the log.
     fn write(
         &self,
         session: &mut Session,
         locked: &Locked,
         batch: &Batch,
-        checked: Seq,
     ) -> Result<(State, Vec<Arc<Item>>)> {
         let end = &locked.end;
         let tables = self.run(look_up(self.runtime()?, session, &batch.items, locked.newest_recall))?;
         let Plan { state, items, changes } = self.indexer.plan(end, batch, &tables)?;
 
-        let mut rows = Rows::of(&changes)?;
-        if state.seq / RECORD_CHECKED_EVERY != end.seq / RECORD_CHECKED_EVERY {
-            rows.put(NOTES, unindexed::CHECKED, Some(&checked.to_be_bytes()));
-        }
-
+        let rows = Rows::of(&changes)?;
         let started = Instant::now();
         self.run(rows.commit(session, end.seq, &state))?;
         if let Some(observer) = self.commits.get() {

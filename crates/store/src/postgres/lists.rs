@@ -2,7 +2,7 @@
 //! statement.
 
 use super::{
-    Postgres, USER_NAMES, additions,
+    Postgres, USER_NAMES,
     error::malformed,
     read::{bounded, sql_order},
 };
@@ -47,22 +47,10 @@ impl Postgres {
         (from, end): Between,
         limit: usize,
     ) -> Result<Vec<(Arc<str>, Arc<str>)>> {
-        // The first query finds a name that is not listed yet. If there is one, list it and read again.
-        let sql = "(select value from user_names where value = '' limit 1) union all \
-            (select value from user_names where value > $1 and value < $2 order by value limit $3)";
-        loop {
-            let found = self.query(sql, &[&from, &end, &bounded(limit)])?;
-            let mut keys: Vec<&[u8]> = found.iter().map(|row| row.get(0)).collect();
-            keys.sort_unstable();
-
-            // An empty key stands for a name that an older node has written, and that is not listed yet.
-            let is_complete = keys.first().is_none_or(|key| !key.is_empty());
-            if is_complete {
-                let names = keys.into_iter().map(codec::read_name_key).collect::<Decoded<_>>();
-                return names.map_err(|error| malformed(USER_NAMES, error));
-            }
-            self.with_maintenance(|session| self.run(additions::complete_names(session)))?;
-        }
+        let sql = "select value from user_names where value > $1 and value < $2 order by value limit $3";
+        let found = self.query(sql, &[&from, &end, &bounded(limit)])?;
+        let names = found.iter().map(|row| codec::read_name_key(row.get(0))).collect::<Decoded<_>>();
+        names.map_err(|error| malformed(USER_NAMES, error))
     }
 
     /// Returns the last `limit` rows of each conversation, newest first. `table` is `history` or

@@ -129,19 +129,11 @@ impl Postgres {
         let runtime = runtime()?;
         let mut session = run(&runtime, connector.connect(session::Purpose::Append))?;
 
-        let schema::Created { id, is_filled } = run(&runtime, schema::create(&mut session))?;
+        let schema::Created { id, progress } = run(&runtime, schema::create(&mut session))?;
         warn_of_unsafe_settings(&runtime, &mut session)?;
-        if !is_filled {
-            additions::fill(&runtime, &mut session)?;
-        }
-
+        additions::convert(&runtime, &mut session, indexer, progress)?;
         unindexed::check_notes(&runtime, &mut session, indexer)?;
-        // Index what older versions have stored without indexing it. The first check can take long, so the
-        // writer takes its starting position only afterwards. The second check covers what was appended in
-        // between.
-        let checked = unindexed::check_log(&runtime, &mut session, indexer, None)?;
         let (writer, state) = run(&runtime, Writer::start(&mut session))?;
-        unindexed::check_log(&runtime, &mut session, indexer, Some(checked))?;
 
         Ok(Self {
             connector,

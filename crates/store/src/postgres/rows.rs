@@ -5,7 +5,6 @@
 
 use super::{
     TABLE_COUNT, USER_NAMES,
-    additions::LISTS_NAMES,
     error::malformed,
     log,
     session::{Error, Param, Params, Session},
@@ -196,15 +195,12 @@ impl Rows {
 /// The statements for everything but new rows, with their parameters. `level` is the new feature level, or 0.
 fn change_statements(tables: &[Table; TABLE_COUNT], level: u32) -> Vec<(String, Vec<&dyn Param>)> {
     let mut statements: Vec<(String, Vec<&dyn Param>)> = Vec::new();
-    let names = &tables[USER_NAMES];
-    // This transaction writes `user_names` itself, so it turns off the trigger that does so for older nodes.
-    if !names.replaced.keys.is_empty() || !names.deleted.keys.is_empty() {
-        statements.push((format!("select set_config('{LISTS_NAMES}', 'on', true)"), Vec::new()));
-    }
     if level > 0 {
         statements.push((super::schema::exclude_below(level), Vec::new()));
     }
 
+    // `user_names` has to follow `facts`: in a database from before release 0.7, a trigger on `facts` empties the
+    // row of a changed name.
     for (index, Table { replaced, deleted, .. }) in tables.iter().enumerate() {
         let name = table_name(index);
         if !replaced.keys.is_empty() {

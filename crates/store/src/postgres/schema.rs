@@ -1,14 +1,16 @@
 //! Creates and upgrades the tables in PostgreSQL, and checks that this node may use them.
 //!
-//! The table `meta` has their version. The [`additions`] are further tables that older nodes can ignore, so
-//! they do not raise it.
+//! The table `meta` has their version. The [`additions`] record their progress separately.
 
 use super::{
     additions,
     session::{Error, Session},
 };
 use crate::codec::KEYSPACES;
-use hongyan_core::{replica::LEVEL, store::StoreError};
+use hongyan_core::{
+    replica::{BASE_LEVEL, LEVEL},
+    store::StoreError,
+};
 
 /// The entry at index `n` upgrades from version `n`, when a node starts.
 const UPGRADES: [fn() -> String; 2] = [tables, initial_end];
@@ -20,6 +22,8 @@ const fn at_level(level: u32) -> usize {
     UPGRADES.len() + level as usize
 }
 
+/// The version to which a start raises older tables.
+const BASE: usize = at_level(BASE_LEVEL);
 const NEWEST: usize = at_level(LEVEL);
 
 /// The statement for the transaction that stores a feature level above 0.
@@ -47,8 +51,8 @@ struct TableRights {
 pub(super) struct Created {
     /// Identifies the data.
     pub id: u64,
-    /// Whether [`additions::fill`] has finished.
-    pub is_filled: bool,
+    /// The progress of [`additions::convert`].
+    pub progress: i64,
 }
 
 /// The state of the tables.
@@ -56,10 +60,8 @@ pub(super) struct Created {
 pub enum Schema {
     /// They do not exist yet.
     Missing,
-    /// An older version of Hongyan has created them.
+    /// They are older than those of the previous release. A node upgrades them when it starts.
     Older,
-    /// They lack indexes. Older versions can still use the tables while and after a node adds them.
-    Unindexed,
     /// They need no upgrade.
     Current,
 }
@@ -171,7 +173,7 @@ async fn stored_version(session: &mut Session) -> Result<Option<usize>, Error> {
     Ok(version.map(|version| version as usize))
 }
 
-/// The progress of the [`additions`]: 0, [`additions::CREATED`] or [`additions::FILLED`].
+/// The progress of the [`additions`]. 0 if they do not exist.
 async fn added(session: &mut Session) -> Result<i64, Error> {
     let found = session.query("select value from meta where key = 'additions'", &[]).await?;
     Ok(found.first().map_or(0, |row| row.get(0)))
@@ -181,8 +183,7 @@ async fn added(session: &mut Session) -> Result<i64, Error> {
 pub(super) async fn inspect(session: &mut Session) -> Result<Schema, Error> {
     Ok(match version(session).await? {
         0 => Schema::Missing,
-        version if version < UPGRADES.len() => Schema::Older,
-        _ if added(session).await? < additions::FILLED => Schema::Unindexed,
+        version if version < BASE || added(session).await? < additions::FILLED => Schema::Older,
         _ => Schema::Current,
     })
 }
@@ -211,30 +212,30 @@ pub(super) async fn create(session: &mut Session) -> Result<Created, Error> {
 
     let id = session.query_one("select value from meta where key = 'id'", &[]).await?;
     session.end("commit").await?;
-    Ok(Created { id: id.get::<_, i64>(0) as u64, is_filled: added >= additions::FILLED })
+    Ok(Created { id: id.get::<_, i64>(0) as u64, progress: added })
 }
 
-/// Runs the [`UPGRADES`] that tables of this version lack.
+/// Runs the [`UPGRADES`] that tables of this version lack, and raises the version to [`BASE`].
 async fn upgrade_from(session: &mut Session, version: usize) -> Result<(), Error> {
     if version == 0 {
         session
             .client
             .batch_execute("create table meta (key text primary key, value bigint not null)")
             .await?;
-    } else if version < UPGRADES.len() {
+    } else if version < BASE {
         tracing::info!(
             from = version,
-            to = UPGRADES.len(),
-            "upgrading the tables. Older versions of Hongyan can no longer use them"
+            to = BASE,
+            "upgrading the tables. Releases before 0.6 can no longer use them"
         );
     }
 
     for upgrade in UPGRADES.iter().skip(version) {
         session.client.batch_execute(&upgrade()).await?;
     }
-    if version < UPGRADES.len() {
+    if version < BASE {
         let set = "insert into meta values ('version', $1) on conflict (key) do update set value = $1";
-        session.query(set, &[&(UPGRADES.len() as i64)]).await?;
+        session.query(set, &[&(BASE as i64)]).await?;
     }
     Ok(())
 }

@@ -31,7 +31,7 @@ fn fact_key(item: &Item) -> Option<&FactKey> {
 impl Postgres {
     /// Runs `call` with the connection for writes other than appends. An error closes the connection, which
     /// aborts the transaction.
-    pub(super) fn with_maintenance<T>(&self, mut call: impl FnMut(&mut Session) -> Result<T>) -> Result<T> {
+    fn with_maintenance<T>(&self, mut call: impl FnMut(&mut Session) -> Result<T>) -> Result<T> {
         let mut kept = self.maintenance.lock();
         // The server may have been replaced while the connection was idle. After an error on the kept
         // connection, `call` therefore runs again on a new one.

@@ -1,8 +1,7 @@
 //! Indexes items that a node of an older version has stored without being able to read them.
 //!
-//! A running node checks the items that it reads from the log. A starting node checks those that no node has
-//! checked yet, and those that have a [`Note::unreadable`]. This kind of note marks an item that no node has
-//! been able to read so far.
+//! Each start checks the items that have a [`Note::unreadable`]. Release 0.1 wrote no such notes, so the
+//! conversion of the tables checks the log once.
 
 use super::{
     additions,
@@ -19,15 +18,12 @@ use hongyan_core::{
     log::Body,
     store::{Checkpoint, Indexer, Lookup as _, Note, Result, Seq, Stored, index::is_recent_kind},
 };
-use std::time::{Duration, Instant};
 use tokio::runtime::Runtime;
 
 /// The note with the position up to which a node has checked the log.
-pub(super) const CHECKED: &[u8] = &[130];
+const CHECKED: &[u8] = &[130];
 /// Items that one transaction indexes.
 const ITEMS_PER_TRANSACTION: usize = 200;
-/// A check that takes this long records and logs its progress.
-const RECORD_EVERY: Duration = Duration::from_secs(5);
 
 /// Returns up to 16 MiB of log rows after a position.
 const PAGE: &str = "select key, value from (\
@@ -35,42 +31,21 @@ const PAGE: &str = "select key, value from (\
         from (select key, value from log where key > $1 order by key limit 2000) next) page \
     where bytes <= 16777216 order by key";
 
-/// Checks the log from the position `after` to its end. `None`: from where the last check has ended. Returns
-/// the last position.
-pub(super) fn check_log(
-    runtime: &Runtime,
-    session: &mut Session,
-    indexer: Indexer,
-    after: Option<Seq>,
-) -> Result<Seq> {
-    let mut after = match after {
-        Some(after) => after,
-        None => codec::read_seq(&run(runtime, additions::note(session, CHECKED))?).unwrap_or(0),
-    };
+/// Checks the next page of the log. Returns whether there may be more.
+pub(super) fn check_page(runtime: &Runtime, session: &mut Session, indexer: Indexer) -> Result<bool> {
+    let after = codec::read_seq(&run(runtime, additions::note(session, CHECKED))?).unwrap_or(0);
     let end = run(runtime, tail::end(session))?.seq;
+    let page = run(runtime, session.query(PAGE, &[&after.to_be_bytes().to_vec()]))?;
+    let Some(last_row) = page.last() else { return Ok(false) };
 
     let undecodable = |error| malformed(LOG, error);
-    let mut recorded = Instant::now();
-    let mut has_recorded = false;
-    while after < end {
-        let page = run(runtime, session.query(PAGE, &[&after.to_be_bytes().to_vec()]))?;
-        let Some(last_row) = page.last() else { break };
-        let page_end = codec::read_seq(last_row.get(0)).map_err(undecodable)?;
-        let mut items = log::read(&page, |seq| seq > after).map_err(undecodable)?;
-        after = page_end;
+    let page_end = codec::read_seq(last_row.get(0)).map_err(undecodable)?;
+    let mut items = log::read(&page, |seq| seq > after).map_err(undecodable)?;
+    items.retain(|(_, item)| is_recent_kind(item));
+    index(runtime, session, indexer, &items)?;
 
-        items.retain(|(_, item)| is_recent_kind(item));
-        index(runtime, session, indexer, &items)?;
-
-        // A check that has recorded its progress also records its end.
-        if recorded.elapsed() >= RECORD_EVERY || (has_recorded && after >= end) {
-            recorded = Instant::now();
-            has_recorded = true;
-            tracing::info!(position = after, end, "checking the log for items that are not indexed");
-            run(runtime, record(session, after))?;
-        }
-    }
-    Ok(after.max(end))
+    run(runtime, record(session, page_end))?;
+    Ok(page_end < end)
 }
 
 async fn record(session: &mut Session, checked: Seq) -> Result<(), Error> {
@@ -102,15 +77,10 @@ pub(super) fn check_notes(runtime: &Runtime, session: &mut Session, indexer: Ind
     }
 }
 
-/// Indexes items of a [recent kind](is_recent_kind), which the oldest versions store without indexing them.
+/// Indexes items of a [recent kind](is_recent_kind), which release 0.1 has stored without indexing them.
 /// An item that this version cannot read either gets a note. Facts that are already indexed are skipped
 /// first, so that they do not lock the log.
-pub(super) fn index(
-    runtime: &Runtime,
-    session: &mut Session,
-    indexer: Indexer,
-    items: &[Stored],
-) -> Result<()> {
+fn index(runtime: &Runtime, session: &mut Session, indexer: Indexer, items: &[Stored]) -> Result<()> {
     for items in items.chunks(ITEMS_PER_TRANSACTION) {
         let all: Vec<_> = items.iter().map(|(_, item)| item.clone()).collect();
         let tables = run(runtime, look_up(runtime, session, &all, Default::default()))?;

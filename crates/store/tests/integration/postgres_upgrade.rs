@@ -1,5 +1,5 @@
-//! Nodes at feature level 0 share the tables. Their statements are imitated here, with rows from a second
-//! database.
+//! Tables that other releases have written. The statements of release 0.1 are imitated here, with rows from a
+//! second database.
 
 use crate::{
     postgres::{execute, query},
@@ -8,6 +8,7 @@ use crate::{
 use hongyan_core::{
     log::{FactKey, FactValue, Item},
     model::{ConversationId, Kind, NodeId, Timestamp},
+    replica::{BASE_LEVEL, LEVEL},
     store::{
         Batch, Indexer, ScanOrder, Seq, Store,
         conformance::{ALL, Author, user},
@@ -17,12 +18,23 @@ use hongyan_store::{Postgres, Schema};
 use hongyan_test_support::postgres::Server;
 use std::sync::Arc;
 
-/// Removes what versions at level 0 do not create.
-const DOWNGRADE: &str = "drop function hongyan_second_row, hongyan_list_groups, hongyan_list_name cascade; \
+/// Removes what release 0.1 does not create.
+const DOWNGRADE: &str = "drop function hongyan_second_row, hongyan_list_groups cascade; \
     insert into history select * from second_rows; drop table second_rows, notes, user_names, user_groups; \
-    delete from meta where key = 'additions'";
+    delete from meta where key = 'additions'; update meta set value = 2 where key = 'version'";
 
-/// Writes like a node at level 0.
+/// The trigger with which the releases 0.2 to 0.6 mark the names that they have not listed.
+const NAME_TRIGGER: &str = "create function hongyan_list_name() returns trigger language plpgsql as $$ begin \
+        insert into user_names values (new.key, '') on conflict (key) do update set value = ''; return null; \
+    end $$; \
+    create trigger list_name after insert or update on facts for each row when (get_byte(new.key, 0) = 4) \
+        execute function hongyan_list_name()";
+
+fn version(url: &str) -> Vec<String> {
+    query(url, "select value from meta where key = 'version'")
+}
+
+/// Writes like a node of release 0.1.
 struct Older {
     /// Indexes the items, in a database of its own.
     model: Postgres,
@@ -106,36 +118,42 @@ impl Older {
         );
         assert!(read(store) == expected);
         let rows = "select key from history order by key";
-        assert_eq!(
-            query(&self.url, rows),
-            query(&self.model_url, rows),
-            "older nodes find second rows in history"
-        );
+        assert_eq!(query(&self.url, rows), query(&self.model_url, rows));
     }
 }
 
 #[hongyan_test_needs::needs(postgres)]
 #[test]
-fn what_older_nodes_write_is_indexed_before_and_after_the_upgrade() {
+fn the_first_start_indexes_what_the_first_release_has_written() {
     let server = Server::start();
     let (url, mut older) = (server.url(), Older::new(&server));
     // More than one page of each table.
     older.write(1, 2_100);
-    assert_eq!(Postgres::inspect(&url, None).unwrap().schema, Schema::Unindexed);
-    let store = open(&url);
-    older.assert_indexed(&store);
-    assert_eq!(query(&url, "select value from meta where key = 'version'"), ["2"], "older nodes can start");
+    assert_eq!(Postgres::inspect(&url, None).unwrap().schema, Schema::Older);
+    older.assert_indexed(&open(&url));
+    assert_eq!(version(&url), ["8"]);
 
+    // Release 0.1 has written beside a later one, which had filled the tables.
+    execute(&url, &format!("{NAME_TRIGGER}; update meta set value = 2 where key = 'additions'"));
     older.write(2, 5);
-    while !store.append(&Batch::default()).unwrap().done {}
-    older.assert_indexed(&store);
+    older.assert_indexed(&open(&url));
 
-    // No current node runs, and the one that has started first was killed while it filled the tables.
-    drop(store);
+    // The node that has started first was killed while it filled the tables.
     older.write(3, 5);
     execute(&url, "update meta set value = 1 where key = 'additions'; delete from notes");
     older.assert_indexed(&open(&url));
     assert_eq!(Postgres::inspect(&url, None).unwrap().schema, Schema::Current);
+}
+
+#[hongyan_test_needs::needs(postgres)]
+#[test]
+fn names_are_listed_in_tables_with_the_trigger_of_earlier_releases() {
+    let server = Server::start();
+    let store = open(&server.url());
+    execute(&server.url(), NAME_TRIGGER);
+    let name = Author::new(1).fact(FactKey::Name(user("ann")), 1, Some(FactValue::Text("Anna".into())));
+    store.append(&Batch { items: vec![name], ..Batch::default() }).unwrap();
+    assert_eq!(store.names("app", "an", None, 9).unwrap().len(), 1);
 }
 
 #[hongyan_test_needs::needs(postgres)]
@@ -145,11 +163,8 @@ fn items_that_were_noted_as_unreadable_are_indexed_at_the_start() {
     let (url, key) = (server.url(), FactKey::Forgotten(NodeId(1)));
     let items = vec![Author::new(1).fact(key.clone(), 1, Some(FactValue::Number(1)))];
     open(&url).append(&Batch { items, ..Batch::default() }).unwrap();
-    // A version that notes unreadable items has checked the log, but could not read this one.
-    execute(
-        &url,
-        r"delete from facts; insert into notes values ('\x01' || int8send(1), int8send(1)), ('\x82', int8send(1))",
-    );
+    // An earlier version could not read the item.
+    execute(&url, r"delete from facts; insert into notes values ('\x01' || int8send(1), int8send(1))");
     assert!(open(&url).fact(&key).unwrap().is_some());
     assert_eq!(execute(&url, "select from notes where get_byte(key, 0) = 1"), 0);
 }
@@ -188,9 +203,12 @@ fn facts_of_a_later_version_do_not_fail_a_read() {
 #[test]
 fn older_nodes_cannot_start_after_the_level_has_risen() {
     let server = Server::start();
-    let (url, level) = (server.url(), Author::new(1).fact(FactKey::Level(1), 1, Some(FactValue::Number(1))));
-    open(&url).append(&Batch { items: vec![level], ..Batch::default() }).unwrap();
-    assert_eq!(open(&url).state().unwrap().seq, 1);
-    assert_eq!(query(&url, "select value from meta where key = 'version'"), ["3"]);
+    let (url, mut author) = (server.url(), Author::new(1));
+    for (level, expected) in [(BASE_LEVEL, "8"), (LEVEL, "9")] {
+        let items = vec![author.fact(FactKey::Level(level), 1, Some(FactValue::Number(1)))];
+        open(&url).append(&Batch { items, ..Batch::default() }).unwrap();
+        assert_eq!(version(&url), [expected]);
+    }
+    assert_eq!(open(&url).state().unwrap().seq, 2);
     assert_eq!(Postgres::inspect(&url, None).unwrap().schema, Schema::Current);
 }
