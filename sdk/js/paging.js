@@ -1,8 +1,7 @@
 /**
  * Requests whose answers have pages.
  *
- * The server limits the work for a page, so a page can be short or empty and still have a next one. Servers that do not
- * page an answer send no `more`.
+ * The server limits the work for a page, so a page can be short or empty and still have a next one.
  */
 
 /** @typedef {(frame: any) => Promise<any>} Request sends a request and returns its `ok` frame */
@@ -37,14 +36,10 @@ export async function historyPage(request, query) {
  */
 export async function conversationPage(request, query) {
   let ok = await request({ t: 'conversations', ...query });
-  while (ok.more && ok.next && ok.conversations.length === 0)
+  while (ok.more && ok.conversations.length === 0)
     ok = await request({ t: 'conversations', ...query, before: ok.next });
-  const { conversations, more } = ok;
-  if (!more) return { conversations, more };
-  // Older nodes send no `next`, so continue before the oldest message of this page. Pinned conversations do not count,
-  // because they are not in the order of their messages.
-  const next = ok.next ?? conversations.filter((/** @type {any} */ c) => c.last && !c.pinned).pop()?.last.id;
-  return { conversations, more, next };
+  const { conversations, more, next } = ok;
+  return more ? { conversations, more, next } : { conversations, more };
 }
 
 /** @param {Request} request @returns {Promise<any[]>} */

@@ -266,7 +266,7 @@ export class PollTransport {
 
       if (reply.problem) {
         if (carried) this.#stopExchanges(carried);
-        if (carried && took <= SHORT_WAIT) continue; // an older node or a proxy has refused it
+        if (carried && took <= SHORT_WAIT) continue; // a proxy has refused it
         this.#adaptPolls(reply, took);
         await this.#failed(reply, failures++);
         continue;

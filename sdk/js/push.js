@@ -140,8 +140,8 @@ export class PushRegistration {
   }
 
   /**
-   * Also uses a session of the registration's app, because nodes of 0.5 have no single requests. It is tried first if
-   * it is at the first of the nodes.
+   * Also uses a session of the registration's app, which works where the page may not use HTTP. It is tried first if it
+   * is at the first of the nodes.
    * @type {import('./push-memory.js').Unregister}
    */
   #unregister = (address, app, nodes) => {

@@ -34,8 +34,6 @@ export async function singleRequest(options, frame) {
   if (answer?.t === 'ok') return answer;
   if (answer?.t === 'err') throw HongyanError.fromFrame(answer);
 
-  if (status === 404 || status === 405)
-    throw new HongyanError('not_supported', `${options.url} has no single requests: they need a node of 0.6 or later`);
   throw new HongyanError('network', `${options.url} has answered with the status ${status}, and without a frame`);
 }
 

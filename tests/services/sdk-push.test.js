@@ -21,7 +21,7 @@ import { say } from './support/push.js';
 const SHOP = { key: 'shop', secret: 'not-a-secret-but-long-enough-to-sign-tokens' };
 
 const noNetwork = () => Promise.reject(new TypeError('fetch failed'));
-const nodeOfVersion05 = async () => new Response('', { status: 404 });
+const badGateway = async () => new Response('', { status: 502 });
 
 describe('native push in the SDK', { concurrency: true }, () => {
   /** What the gateway has received. */
@@ -106,7 +106,7 @@ describe('native push in the SDK', { concurrency: true }, () => {
     assert.deepEqual({ user, kind, unread }, { user: ann.id, kind: 1, unread: 1 });
     assert.equal(pushUser(phone.place), ann.id);
 
-    const app = phone.start({ fetch: nodeOfVersion05 });
+    const app = phone.start({ fetch: noNetwork });
     await app.connect(ann.token);
     assert.equal(app.pushEnabled, true);
     await app.logout();
@@ -163,13 +163,13 @@ describe('native push in the SDK', { concurrency: true }, () => {
     assert.deepEqual(await notified('bo', SHOP), []);
   });
 
-  for (const [code, fetch] of Object.entries({ network: noNetwork, not_supported: nodeOfVersion05 })) {
-    test(`a logout that fails with ${code} is completed by the next connect`, async (t) => {
+  for (const [cause, fetch] of Object.entries({ network: noNetwork, proxy: badGateway })) {
+    test(`a logout that fails at the ${cause} is completed by the next connect`, async (t) => {
       const [phone, ann] = [newPhone(t), await newUser()];
       const app = await phone.registered(ann.token, { fetch });
       await app.disconnect();
 
-      await assert.rejects(app.logout(), { code });
+      await assert.rejects(app.logout(), { code: 'network' });
       assert.equal(app.pushEnabled, false);
       assert.equal(pushUser(phone.place), ann.id);
 

@@ -120,7 +120,7 @@ describe('a proxy', { concurrency: true }, () => {
   });
 
   for (const [name, refuse] of Object.entries({
-    'refuses exchanges, like an older node,': () => new Response('', { status: 405 }),
+    'refuses exchanges': () => new Response('', { status: 405 }),
     'drops exchanges': () => Promise.reject(new TypeError('connection reset')),
     'drops the responses to exchanges': ({ forward }) =>
       forward().then(() => Promise.reject(new TypeError('connection reset'))),

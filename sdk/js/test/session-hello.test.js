@@ -27,7 +27,7 @@ test('a request that the node takes from hello is not sent again', () => {
   assert.deepEqual(answers(harness), [1]);
 });
 
-test('an older node gets the request after its welcome', () => {
+test('a request that the node does not take from hello follows its welcome', () => {
   const { harness } = afterHello();
   harness.welcome({}, CURSOR);
   assert.deepEqual(transmitted(harness.restored()), [

@@ -388,7 +388,8 @@ export class FakeSession {
     const limit = frame.limit ?? 100;
     const first = frame.before === undefined ? all.filter((one) => one.pinned) : [];
     const others = all.filter((one) => !one.pinned);
-    this.answer(frame, { conversations: [...first, ...others.slice(0, limit)], more: others.length > limit });
+    const more = others.length > limit;
+    this.answer(frame, { conversations: [...first, ...others.slice(0, limit)], more, ...(more && { next: others[limit - 1].last.id }) });
   }
 
   on_conversation(frame) {
