@@ -32,7 +32,7 @@ export function messageActions(page) {
   /** What the user can do with the pin of a message; '': nothing. */
   const pinning = (/** @type {Item} */ item) => {
     const group = store.people.group(keyOf(item.kind, item.target))?.hosted;
-    if (!group?.can.edit || item.to_users?.length || item.isAudienceUnknown) return '';
+    if (!group?.can.edit || item.to_users?.length) return '';
     return group.pins.some(({ id }) => id === item.id) ? 'unpin' : 'pin';
   };
 

@@ -148,7 +148,7 @@ export const AFTER_EVENT = {
   },
   message(situation, { kind, target, type }) {
     const key = keyOf(kind, target);
-    // Older nodes add members without a hint. A message in a group that the user has left suggests such a return.
+    // A busy session gets no hint. A message in a group that the user has left suggests a return.
     const suggestsChange = announcesChange({ type }) || situation.store.people.isFormer({ key, kind });
     if (suggestsChange && isGroup(key)) return groupParts(situation, key, pauseFor(sizeOf(situation, key)));
 

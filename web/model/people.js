@@ -242,8 +242,7 @@ export class People {
     else if (group.peer && !group.subject) group.formerPeer = group.peer;
     delete group.subject;
     delete group.peer;
-    // Nodes of 0.4 tell the remark only with the settings of a hosted group.
-    if (!group.isHosted) delete group.remark;
+    delete group.remark;
     this.#merge(key, { subject, peer, remark });
   }
 

@@ -13,7 +13,7 @@ import { nextSeq } from './thread.js';
 /** @typedef {import('./types.js').Message} Message */
 
 /** Snapshots of another format are ignored. */
-const FORMAT = 1;
+const FORMAT = 2;
 const MAX_CONVERSATIONS = 100;
 /** Messages per conversation. */
 export const MAX_MESSAGES = 30;
@@ -99,7 +99,6 @@ export function takeSnapshot(store) {
   const blocked = [...users].filter((id) => people.blocked.has(id));
   return {
     format: FORMAT,
-    hasAudiences: true,
     me: people.me,
     people: named(users, people),
     remarks,
@@ -158,10 +157,7 @@ export function restoreSnapshot(store, snapshot) {
 
   for (const { messages, name, portrait, remark, subject, peer, last, ...c } of snapshot.conversations) {
     Object.assign(store.conversation(c.kind, c.target), c, { last: last && { ...last, cached: true } });
-    // Snapshots of release 0.3 lack `hasAudiences` and `to_users`, so any message of a group may be for some members
-    // only.
-    const doubt = !snapshot.hasAudiences && hasMembers(c) ? { isAudienceUnknown: true } : {};
-    store.thread(c.key).items = messages.map((m) => ({ ...m, ...doubt, cached: true, seq: nextSeq() }));
+    store.thread(c.key).items = messages.map((m) => ({ ...m, cached: true, seq: nextSeq() }));
     if (name || peer) store.people.setGroup(c.key, { name, portrait, remark, subject, peer });
   }
   return true;

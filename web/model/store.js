@@ -464,7 +464,7 @@ export class Store extends EventTarget {
     const recalled = { recalled: true, content: {}, ...(admin && { admin }) };
     const item = this.threads.get(key)?.items.find((i) => i.id === id);
     if (item && !item.recalled) {
-      if (item.mine && item.type === 'RC:TxtMsg' && !admin && !item.to_users?.length && !item.isAudienceUnknown) item.again = item.content;
+      if (item.mine && item.type === 'RC:TxtMsg' && !admin && !item.to_users?.length) item.again = item.content;
       Object.assign(item, recalled);
     }
     const c = this.conversations.get(key);

@@ -29,7 +29,7 @@ export function putMessage(thread, m) {
     return;
   }
   const { recalled } = item; // a page of the history can be older than the recall
-  Object.assign(item, m, { state: 'sent', error: undefined, cached: undefined, isAudienceUnknown: undefined, unfinished: m.unfinished });
+  Object.assign(item, m, { state: 'sent', error: undefined, cached: undefined, unfinished: m.unfinished });
   if (recalled) Object.assign(item, { recalled: true, content: {} });
 }
 

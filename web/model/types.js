@@ -46,7 +46,6 @@
  * @property {string} [local] identifies a message that was sent from this page
  * @property {import('../../sdk/js/message.js').SendOptions} [options] of each attempt to send it
  * @property {boolean} [isQuoteGone] it is not sent yet, and the message that it has quoted was recalled or removed
- * @property {boolean} [isAudienceUnknown] it may be for some members only, so it must not be copied
  * @property {string} [error] error code
  * @property {string} [reason] the words with which the back end has refused it
  * @property {number} [retryAt] when the limit that has refused it ends, by the server's clock, ms

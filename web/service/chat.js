@@ -354,8 +354,7 @@ export class Chat extends EventTarget {
   async currentId(id) {
     if (MESSAGE_ID.test(id) || !isId(id)) return id;
     const { kind, target } = parseKey(this.store.open);
-    // Nodes of 0.3 do not know this request.
-    const found = await this.client.importedMessage(kind, target, id).catch((e) => (code(e) === 'bad_frame' ? null : Promise.reject(e)));
+    const found = await this.client.importedMessage(kind, target, id);
     return found?.id ?? '';
   }
 
@@ -450,9 +449,7 @@ export class Chat extends EventTarget {
     this.#reporting.add(key);
     try {
       await this.client.read(c.kind, c.target, id);
-    } catch (e) {
-      // Nodes of 0.5 take a read mark only where the token may write.
-      if (code(e) === 'out_of_scope') this.#unreported.delete(key);
+    } catch {
       return;
     } finally {
       this.#reporting.delete(key);
@@ -612,7 +609,7 @@ export class Chat extends EventTarget {
   async loadNewestReaders(key) {
     const item = this.store.threads.get(key)?.items.findLast((i) => i.mine && i.state === 'sent' && !i.recalled);
     if (!item || this.#large.has(key) || isReadByAll(item, this.store.people)) return;
-    await this.loadReaders(item).catch((e) => ['not_supported', 'bad_frame'].includes(code(e)) && this.#large.add(key));
+    await this.loadReaders(item).catch((e) => code(e) === 'not_supported' && this.#large.add(key));
   }
 
   stop() {

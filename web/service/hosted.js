@@ -30,7 +30,7 @@ const UNAVAILABLE = new Set(['not_found', 'not_member', 'not_allowed', 'not_supp
 /** Pause after any other error, ms. */
 const RETRY = 3000;
 
-/** Whether repeating a request is of no use. An older node answers `bad_frame`. @param {unknown} e */
+/** Whether repeating a request is of no use. @param {unknown} e */
 const isFinal = (e) => UNAVAILABLE.has(code(e)) || code(e) === 'bad_frame';
 
 /**

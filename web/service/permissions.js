@@ -27,14 +27,10 @@ const REFUSALS = new Set([
   'policy_new_chats',
   'slow_mode',
 ]);
-/** Nodes of 0.5 do not say when a mute ends. The text field returns this long after their refusal, ms. */
-const ASSUMED_MUTE = 20_000;
 /** Opening a conversation again asks for a newer token at most this often, ms. */
 const RENEWAL_PAUSE = 60_000;
 
 export class Permissions {
-  /** Whether the node has answered that it does not know the request `permission`. */
-  #isOldNode = false;
   /** Cancels the alarm for the end of each restriction, by conversation key. @type {Map<string, () => void>} */
   #alarms = new Map();
   /**
@@ -54,7 +50,6 @@ export class Permissions {
     this.client = client;
     this.store = store;
     this.#renewToken = renewToken;
-    client.addEventListener('state', () => (this.#isOldNode = false));
     store.addEventListener('change', () => this.#followScope());
   }
 
@@ -65,15 +60,11 @@ export class Permissions {
   async load(key) {
     const { store } = this;
     const c = store.conversations.get(key);
-    if (!c || this.#isOldNode) return;
+    if (!c) return;
     if (key !== store.open || !this.#needsAnswer(c)) return this.#set(c, undefined);
 
     const before = c.restriction;
-    const answer = await this.client.permission(c.kind, c.target).catch((e) => {
-      if (code(e) !== 'bad_frame') throw e;
-      this.#isOldNode = true;
-    });
-    if (!answer) return;
+    const answer = await this.client.permission(c.kind, c.target);
 
     // The result of a write has arrived meanwhile, and can be newer than the answer.
     if (c.restriction !== before) return store.outdate('permission', key);
@@ -109,7 +100,6 @@ export class Permissions {
 
     const isSlowed = reason === 'slow_mode' && store.rights.isSlowedIn(c.target);
     if (isSlowed) this.#set(c, { reason, until: store.now() + retryAfterOf(error) });
-    if (reason === 'muted' && this.#isOldNode) this.#set(c, { reason }, store.now() + ASSUMED_MUTE);
     store.outdate('permission', key);
   }
 
@@ -133,15 +123,14 @@ export class Permissions {
    * Sets or removes the restriction of a conversation, and the alarm that lifts it.
    * @param {Conversation} c
    * @param {Conversation['restriction']} restriction
-   * @param {number} [end] when it is lifted, by the server's clock
    */
-  #set(c, restriction, end = restriction?.until) {
+  #set(c, restriction) {
     this.#alarms.get(c.key)?.();
     this.#alarms.delete(c.key);
     this.store.setRestriction(c.key, restriction);
-    if (!end) return;
+    if (!restriction?.until) return;
 
-    const cancel = setAlarm(this.store, end, () => this.#lift(c));
+    const cancel = setAlarm(this.store, restriction.until, () => this.#lift(c));
     this.#alarms.set(c.key, cancel);
   }
 

@@ -24,7 +24,7 @@ export class Profile extends EventTarget {
     return this.#editable.includes(field) && rights.grants('profile') && (field === 'name' || rights.grants('uploads'));
   }
 
-  /** Another device can have changed the profile. Nodes of an older version refuse the request. */
+  /** Another device can have changed the profile. */
   async load() {
     if (this.client.state !== 'connected') return;
     await this.client.profile().then(

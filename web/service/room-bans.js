@@ -86,8 +86,7 @@ export class RoomBans extends EventTarget {
   async #ask(room, ban) {
     // `answer` is the permission, or the code of an error.
     const answer = await this.client.permission(KIND.room, room).catch((e) => code(e));
-    // Nodes of 0.5 do not know the request.
-    if (this.#bans.get(room) !== ban || answer === 'bad_frame' || answer === 'closed') return 'unknown';
+    if (this.#bans.get(room) !== ban || answer === 'closed') return 'unknown';
     if (typeof answer === 'string') {
       this.#checkAt(room, ban, this.store.now() + RETRY);
       return 'unknown';

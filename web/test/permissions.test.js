@@ -172,15 +172,3 @@ test('the slow mode keeps the text field, and has its wait after a reload', asyn
   const { store, c } = await opened(t, { kind: 4, target: 'show', answer: denied('slow_mode', 1e6 + HOUR + 5050) });
   assert.deepEqual([canWrite(store, c), slowWait(store, c)], [true, 5000]);
 });
-
-test('at a node of 0.5, a refusal shows the mute for a while', async (t) => {
-  const { client, reason, asked, say } = await opened(t, { answer: error('bad_frame') });
-  assert.equal(reason(), undefined);
-
-  client.answers.send = error('muted');
-  await say();
-  await pass(t, 19_000, 1000);
-  assert.equal(reason(), 'muted');
-  await pass(t, 2000, 1000);
-  assert.deepEqual([reason(), asked()], [undefined, 1]);
-});

@@ -57,9 +57,3 @@ test('a reloaded page waits for the end, too', async (t) => {
   await reloaded.restore();
   assert.equal(reloaded.bans.endOf('show'), 60_000);
 });
-
-test('at a node of 0.5, the ban has no end, and causes no further request', async (t) => {
-  const { client, notices } = await banned(t, error('bad_frame'));
-  await pass(t, 60_000, 1000);
-  assert.deepEqual([notices, client.requests('permission').length], [['no end'], 1]);
-});

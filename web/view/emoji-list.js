@@ -11,7 +11,7 @@ const TIMEOUT = 5000;
 /** Size of the font with which emoji are tried, px. */
 const SIZE = 16;
 
-/** Rejects if the node cannot be reached, or is older than 0.6. @param {import('./ui.js').Ui} ui */
+/** Rejects if the node cannot be reached. @param {import('./ui.js').Ui} ui */
 export async function loadEmoji({ links, texts, frame }) {
   const node = links.client?.node?.url || links.client?.url;
   const languages = [...new Set(['en', texts.language])];

@@ -212,7 +212,7 @@ export function actionsOf(ui, row, actions) {
     list.push({ label: t(key), icon: symbol, danger, run: () => run(item) });
   const isComplete = item.state === 'sent' && !item.unfinished;
   const isKnown = what.as !== 'unknown' || ui.renderers?.draws(item);
-  const hasAudience = !item.isAudienceUnknown && !(item.to_users?.length && rights.forbids('directed'));
+  const hasAudience = !(item.to_users?.length && rights.forbids('directed'));
   if (isComplete && isKnown && hasAudience && actions.canWrite() && ui.has('reply')) add('message.reply', 'reply', actions.reply);
   if (what.as === 'text') add('message.copy', 'copy', () => copyText(ui, textOf(item) ?? ''));
   if (row.progress === 'failed') {
@@ -222,7 +222,7 @@ export function actionsOf(ui, row, actions) {
   } else if (item.upload) add('cancel', 'close', actions.drop);
   if (!isComplete) return list;
   const canAmend = item.kind !== KIND.room && actions.canWrite();
-  const canRepeat = what.as !== 'call' && !item.isAudienceUnknown && !hasRoundedNumber(item.content);
+  const canRepeat = what.as !== 'call' && !hasRoundedNumber(item.content);
   if (what.as !== 'unknown' && canRepeat && !('url' in what && ui.links.isGone(what.url)) && actions.canForward()) add('message.forward', 'forward', actions.forward);
   const canChange = item.mine && !item.locked && what.as !== 'call' && actions.canChange(item);
   const canEdit = canAmend && canChange && item.origin !== 'server' && canRepeat && !hasLongFraction(item.content);

@@ -135,13 +135,6 @@ export async function remove(page, item) {
     await sdk.moderation.delete(item).catch((e) => ui.toast(explain(ui, e, REASONS)));
 }
 
-/**
- * @param {Ui} ui
- * @param {string} name
- * @param {number | undefined} n deleted messages. Nodes of 0.5 delete none, and name no number
- */
-const purgeText = ({ t }, name, n) => (n === undefined ? t('ban.unpurged', { name }) : t('ban.purged', { name, n }));
-
 /** Mutes or bans a user. @param {Page} page @param {Offender} offender @param {'mute' | 'ban'} penalty */
 export function penalise(page, { place, user, item, banned }, penalty) {
   const { ui, sdk, store, rooms } = page;
@@ -171,7 +164,9 @@ export function penalise(page, { place, user, item, banned }, penalty) {
         ? await sdk.moderation.ban(place, user, seconds, { deleteMessages: true })
         : await sdk.moderation[penalty](place, user, seconds);
       if (message && deletion.input.checked) await sdk.moderation.delete(message);
-      ui.toast(purge.input.checked ? purgeText(ui, name, purged?.deleted) : t(`${penalty}.done`, { name }));
+      ui.toast(
+        purge.input.checked ? t('ban.purged', { name, n: purged?.deleted ?? 0 }) : t(`${penalty}.done`, { name }),
+      );
       if (penalty !== 'ban') return undefined;
 
       if (place.kind === KIND.room) rooms.dropMember(place.target, user);

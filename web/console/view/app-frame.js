@@ -63,8 +63,7 @@ export function createAppButton(view) {
     const created = await call('apps.create', {
       name,
       key: key || undefined,
-      // A node of version 0.4 refuses this field.
-      policy: policy === 'trusted' ? undefined : policy,
+      policy,
     });
     tellSecret(name, created.key, created.secret);
     view.go(view.name, { app: created.key });
