@@ -19,7 +19,7 @@ jobs:
           - scripts/test.sh debian tools && TEST_BENCHMARK=1 cargo test --workspace --test mesh_faults --test mesh_links -- --test-threads 1
           - scripts/test.sh debian npm tools && scripts/test-containers.sh
           # The commit of the last release.
-          - scripts/test.sh debian npm tools && scripts/test-upgrade.sh b4b95d84
+          - scripts/test.sh debian npm tools && scripts/test-upgrade.sh
     runs-on: ubuntu-24.04
     timeout-minutes: 180
     # The tests install Debian's packages, and create network and mount namespaces.

@@ -9,7 +9,7 @@
 //! | --- | --- |
 //! | `HONGYAN_SEED` | seed of all random choices. Does not replay the scheduling |
 //! | `TEST_FAULTS_BINARY` | absolute path of the program to test. Default: the one that was built with the test |
-//! | `TEST_UPGRADE_FROM` | program of an older version, see `scripts/test-upgrade.sh` |
+//! | `TEST_UPGRADE_FROM` | program of the last release, see `scripts/test-upgrade.sh` |
 //! | `TEST_FAULTS_PARTITION` | duration of the partition in seconds. Default: 10 |
 //! | `TEST_FAULTS_JSON` | file to which the figures are appended |
 

@@ -25,19 +25,19 @@ const SECOND: Duration = Duration::from_secs(1);
 const LAST: usize = NODES - 1;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs the program of an older version: scripts/test-upgrade.sh COMMIT"]
+#[ignore = "needs the program of the last release: scripts/test-upgrade.sh"]
 async fn nodes_with_files_are_upgraded_one_by_one_under_load() {
     Upgrade::start(None).await.run("rolling upgrade with files").await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs the program of an older version: scripts/test-upgrade.sh COMMIT"]
+#[ignore = "needs the program of the last release: scripts/test-upgrade.sh"]
 async fn nodes_with_a_shared_database_are_upgraded_one_by_one_under_load() {
     let server = Server::start();
     Upgrade::start(Some(&server)).await.run("rolling upgrade with a shared database").await;
 }
 
-/// The cluster's feature level as this node knows it. Versions without levels have level 0.
+/// The cluster's feature level as this node knows it.
 async fn level(node: &Node) -> u64 {
     node.status().await["level"].as_u64().unwrap_or(0)
 }

@@ -1,6 +1,4 @@
-/**
- * A cluster below feature level 4. `scripts/test-upgrade.sh` sets `TEST_BELOW_LEVEL_4` to a program with level 2 or 3.
- */
+/** Nodes of the last release and of this version compare their data. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -9,11 +7,11 @@ import { binary } from '../../support/node-process.js';
 import { text } from '../../support/sdk-client.js';
 import { until } from '../../support/wait.js';
 import { COMPARED, DIFFERENCES, alarmIn, compareAll } from '../support/agreement.js';
+import { LEVEL } from '../support/apps.js';
 import { Backend } from '../support/backend.js';
 import { restart, startCluster } from '../support/files.js';
+import { lastRelease, skip } from '../support/mixed-cluster.js';
 import { counter } from '../support/push.js';
-
-const old = process.env.TEST_BELOW_LEVEL_4;
 
 /** Writes what stores keep in different forms: an edit, a recall, a superseded fact and an erased user. */
 async function write(node, round) {
@@ -42,8 +40,8 @@ async function assertNoAlarm(nodes, upgraded, round) {
   }
 }
 
-test('an older node causes no false alarm', { skip: !old && 'scripts/test-upgrade.sh runs this' }, async (t) => {
-  const nodes = await startCluster(t, ['east', 'west', 'north'], {}, old);
+test('an older node causes no false alarm', { skip }, async (t) => {
+  const nodes = await startCluster(t, ['east', 'west', 'north'], {}, lastRelease);
   const [east, west, north] = nodes;
   const { cluster } = east;
   for (const node of nodes) await write(node, 'old');
@@ -52,9 +50,9 @@ test('an older node causes no false alarm', { skip: !old && 'scripts/test-upgrad
   await restart(east);
   await restart(west);
   await assertNoAlarm(nodes, [east, west], 'mixed');
-  assert.ok((await statusOf(east)).level < 4);
+  assert.ok((await statusOf(east)).level < LEVEL);
 
   await restart(north);
-  for (const node of nodes) await until(async () => (await statusOf(node)).level >= 4);
+  for (const node of nodes) await until(async () => (await statusOf(node)).level >= LEVEL);
   await assertNoAlarm(nodes, nodes, 'new');
 });

@@ -1,4 +1,4 @@
-/** Release 0.6 and this version. `scripts/test-upgrade.sh` sets `TEST_AT_LEVEL_6` to the program of 0.6. */
+/** Release 0.6 and this version. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -9,16 +9,13 @@ import { KEY } from '../../support/server-api.js';
 import { until } from '../../support/wait.js';
 import { succeeds } from '../support/features.js';
 import { PNG } from '../support/files.js';
-import { mixedCluster } from '../support/mixed-cluster.js';
+import { lastRelease, mixedCluster, skip } from '../support/mixed-cluster.js';
 import { to } from '../support/wire.js';
-
-const program = process.env.TEST_AT_LEVEL_6;
-const skip = !program && 'scripts/test-upgrade.sh runs this';
 
 test('check names the breaks that concern a node, until it is upgraded', { skip }, async (t) => {
   const group = new Nodes();
   t.after(() => group.remove());
-  const [node] = await group.start(1, {}, {}, ([one]) => (one.program = program));
+  const [node] = await group.start(1, {}, {}, ([one]) => (one.program = lastRelease));
   await node.api('sensitiveword/add', { word: 'spam' });
   await succeeds(node, 'app', 'set', 'other', 'api_edition=2', 'files_end_with_messages=true', 'policy=public');
   node.program = binary;
@@ -40,7 +37,7 @@ test('check names the breaks that concern a node, until it is upgraded', { skip 
 test('values of a stored app without effect are named before and after the upgrade', { skip }, async (t) => {
   const group = new Nodes();
   t.after(() => group.remove());
-  const [node] = await group.start(1, {}, {}, ([one]) => (one.program = program));
+  const [node] = await group.start(1, {}, {}, ([one]) => (one.program = lastRelease));
   const webhooks = { before_send: `${node.url}/check` };
   const set = ['app', 'set', KEY];
   await succeeds(node, ...set, `webhooks.before_send=${webhooks.before_send}`);
@@ -71,7 +68,7 @@ test('values of a stored app without effect are named before and after the upgra
 });
 
 test('a node of 0.6 follows the new defaults of an app that this version has stored', { skip }, async (t) => {
-  const { east, west, shop, upgrade } = await mixedCluster(t, { program, level: 6 }, {});
+  const { east, west, shop, upgrade } = await mixedCluster(t, {});
   await succeeds(east, 'app', 'set', 'shop', 'profile.name=true');
   const hasApp = async () => /files_end_with_messages = true/.test((await west.command('app', 'show', 'shop')).text);
   await until(hasApp, 'the old node has the app');
@@ -96,7 +93,7 @@ test('a node of 0.6 follows the new defaults of an app that this version has sto
 });
 
 test('old and new nodes agree on the restriction of a room that is created again', { skip }, async (t) => {
-  const { east, west, shop, upgrade } = await mixedCluster(t, { program, level: 6 }, {});
+  const { east, west, shop, upgrade } = await mixedCluster(t, {});
   const room = { chatroomId: 'staff' };
   const restrict = () => shop.call('chatroom/settings/set', { ...room, needsToken: true });
   async function createAgain() {

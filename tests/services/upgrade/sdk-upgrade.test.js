@@ -1,7 +1,4 @@
-/**
- * The SDK of release 0.4 or 0.5 with a node of this version. `scripts/test-upgrade.sh` names the program that serves
- * it.
- */
+/** The SDK of the last release with a node of this version. */
 
 import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -12,14 +9,9 @@ import { pathToFileURL } from 'node:url';
 import { until } from '../../support/wait.js';
 import { TestWebSocket } from '../../support/websocket.js';
 import { PUBLIC, room } from '../support/apps.js';
-import { mixedCluster } from '../support/mixed-cluster.js';
+import { mixedCluster, skip } from '../support/mixed-cluster.js';
 import { to } from '../support/wire.js';
 
-const release = [
-  { version: '0.4.', level: 4, program: process.env.TEST_WITHOUT_POLICIES },
-  { version: '0.5.', level: 5, program: process.env.TEST_AT_LEVEL_5 },
-].find(({ program }) => program);
-const skip = !release && 'scripts/test-upgrade.sh runs this';
 const SHOW = room('show');
 
 /** Imports the SDK that a node serves, with the modules that it imports. */
@@ -42,9 +34,9 @@ async function servedSdk(t, node) {
 }
 
 test('the SDK of the old release chats with a new node, with and without the policy', { skip }, async (t) => {
-  const { west, shop, forum } = await mixedCluster(t, release, PUBLIC);
+  const { west, shop, forum } = await mixedCluster(t, PUBLIC);
   const { Hongyan, VERSION } = await servedSdk(t, west);
-  assert.ok(VERSION.startsWith(release.version), VERSION);
+  assert.equal(VERSION, (await west.status()).version);
 
   const connect = async (app, token, transport) => {
     const client = new Hongyan({ url: app.node.url, node: 'home', WebSocket: TestWebSocket, transports: [transport] });

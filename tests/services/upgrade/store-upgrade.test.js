@@ -1,6 +1,4 @@
-/**
- * The store and the backups of an earlier release. `scripts/test-upgrade.sh` sets `TEST_SINCE_LEVEL_3` to its program.
- */
+/** The store and the backups of the last release. */
 
 import assert from 'node:assert/strict';
 import { cpSync, rmSync } from 'node:fs';
@@ -10,17 +8,16 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Nodes } from '../../support/configured-nodes.js';
 import { binary } from '../../support/node-process.js';
 import { succeeds } from '../support/features.js';
+import { lastRelease, skip } from '../support/mixed-cluster.js';
 import { TEXTS, readChat, sendChat } from '../support/stored-chat.js';
 
-const old = process.env.TEST_SINCE_LEVEL_3;
-const skip = !old && 'scripts/test-upgrade.sh runs this';
 const ROUNDS = 30;
 
-/** A node of the earlier release, with the chat once in its tables and once in its journal. */
+/** A node of the last release, with the chat once in its tables and once in its journal. */
 async function oldNode(t) {
   const group = new Nodes();
   t.after(() => group.remove());
-  const [node] = await group.start(1, {}, {}, ([one]) => (one.program = old));
+  const [node] = await group.start(1, {}, {}, ([one]) => (one.program = lastRelease));
   await sendChat(node);
   await succeeds(node, 'purge');
   await sendChat(node);

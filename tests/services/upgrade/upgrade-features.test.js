@@ -1,7 +1,4 @@
-/**
- * The features of level 2 during a rolling upgrade. `scripts/test-upgrade.sh` builds the older program and sets
- * `TEST_UPGRADE_FROM`.
- */
+/** Features keep working during a rolling upgrade. */
 
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
@@ -15,13 +12,13 @@ import { binary } from '../../support/node-process.js';
 import { environment } from '../../support/real-node.js';
 import { text } from '../../support/sdk-client.js';
 import { until } from '../../support/wait.js';
+import { LEVEL } from '../support/apps.js';
 import { Backend, SETTINGS, history } from '../support/backend.js';
 import { vendorClient } from '../support/features.js';
 import { apiUpload } from '../support/files.js';
+import { lastRelease, skip } from '../support/mixed-cluster.js';
 import { postgres } from '../support/postgres.js';
 
-const older = process.env.TEST_UPGRADE_FROM;
-const olderHasFeatures = Boolean(process.env.TEST_UPGRADE_HAS_LEVEL_2);
 const MESSAGE = { fromUserId: 'bot', objectName: 'RC:TxtMsg', content: { content: 'new' } };
 
 /** Tries each feature. The result has the error, or `works`. */
@@ -68,14 +65,10 @@ async function tryFeatures(node) {
   return Object.entries(errors).map(([name, error]) => `${name}: ${error ?? 'works'}`);
 }
 
-describe('a rolling upgrade', { skip: !older && 'scripts/test-upgrade.sh runs this', concurrency: true }, () => {
+describe('a rolling upgrade', { skip, concurrency: true }, () => {
   for (const store of ['files', 'PostgreSQL']) {
-    const skip = store === 'PostgreSQL' && needs('postgres');
-    const behaviour = olderHasFeatures
-      ? 'features keep working'
-      : 'new features name the old node until it is upgraded';
-    test(`with ${store}, ${behaviour}`, { skip }, async (t) => {
-      const cluster = new Cluster(older, ['east', 'west']);
+    test(`with ${store}, features keep working`, { skip: store === 'PostgreSQL' && needs('postgres') }, async (t) => {
+      const cluster = new Cluster(lastRelease, ['east', 'west']);
       t.after(() => cluster.stop());
       cluster.settings = {
         ...SETTINGS,
@@ -96,9 +89,8 @@ describe('a rolling upgrade', { skip: !older && 'scripts/test-upgrade.sh runs th
       await other.send('ann', 'bo', 'before');
       await upgrade(east);
 
-      if (olderHasFeatures) await until(async () => (await statusOf(east)).level >= 2);
-      for (const line of await tryFeatures(east))
-        assert.match(line, olderHasFeatures ? /: works$/ : /node \S+ runs an older version/);
+      await until(async () => (await statusOf(east)).level === LEVEL - 1);
+      for (const line of await tryFeatures(east)) assert.match(line, /: works$/);
       const [bo, vendor] = [await other.connect('bo', token), await vendorClient(east, await one.token('ann'))];
       await one.send('ann', 'bo', 'with options', {
         expansion: 1,
@@ -112,7 +104,7 @@ describe('a rolling upgrade', { skip: !older && 'scripts/test-upgrade.sh runs th
       await Promise.all([bo.disconnect(), vendor.close()]);
 
       await upgrade(west);
-      for (const node of [east, west]) await until(async () => (await statusOf(node)).level >= 2);
+      for (const node of [east, west]) await until(async () => (await statusOf(node)).level === LEVEL);
       for (const line of await tryFeatures(west)) assert.match(line, /: works$/);
       assert.deepEqual((await history(await one.connect('bo', token), 1, 'ann')).sort(), [
         'before',
