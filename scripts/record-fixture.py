@@ -15,7 +15,7 @@ import subprocess
 import tarfile
 import tempfile
 
-from recorder import cluster, exchanges, names, story
+from recorder import cluster, exchanges, story
 from recorder.processes import Clock, Database, Node
 from recorder.webhooks import Receiver
 
@@ -85,9 +85,6 @@ def main():
         result.mkdir()
         record(program, work / "files", result / "files", None)
         record(program, work / "database", result / "database", database)
-        with Node(program, work / "names", "east", Clock(WRITTEN)) as node:
-            node.start()
-            write_json(result / "names.json", names.record(node, output("git", "show", f"{commit}:config/local.toml")))
         if "\n  node " in output(program, "--help"):
             (result / "cluster").mkdir()
             for member in cluster.write(program, work / "cluster", Clock(WRITTEN)):

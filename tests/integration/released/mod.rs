@@ -1,10 +1,9 @@
-//! What released versions have stored, answered and offered still works. `tests/fixtures/README.md` describes
+//! What released versions have stored and answered still works. `tests/fixtures/README.md` describes
 //! the recordings.
 
 mod console;
 mod contents;
 mod link;
-mod names;
 mod replay;
 mod webhooks;
 
@@ -22,6 +21,8 @@ use webhooks::Receiver;
 
 const FIRST_RELEASE: &str = "463ddd3";
 const LAST_RELEASE: &str = "b4b95d8";
+/// The recordings from before the console.
+const WITHOUT_CONSOLE: [&str; 3] = [FIRST_RELEASE, "603b729", "e1cd786"];
 
 /// The directories of all recorded versions.
 fn fixtures() -> Vec<PathBuf> {
@@ -112,7 +113,7 @@ async fn open_and_replay(recording: &Path, url: String, transport: Transport) {
         contents::check_kept_ban(&node).await;
         console::check_revocations(&node).await;
     }
-    if std::fs::read_to_string(recording.with_file_name("names.json")).unwrap().contains("\"/console/\"") {
+    if !WITHOUT_CONSOLE.iter().any(|commit| recording.parent().unwrap().ends_with(commit)) {
         console::check(&node).await;
     }
     let node = node.restart().await;
