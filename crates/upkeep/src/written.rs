@@ -1,5 +1,5 @@
-//! Records in the data directory how far a node has written to its database. A file has a
-//! version vector of the node's own items. It is saved every second, so it can lag behind.
+//! Records in the data directory how far a node has written to its database. The file has a version vector
+//! of the node's own items. It is saved every second, so it can lag behind.
 //!
 //! A database can return to an older state, through a restore or a failover. The file lets the node notice
 //! this at its next start, even if it cannot reach the regions that have the lost items. It then begins a new
@@ -23,7 +23,7 @@ pub struct Written {
 
 impl Written {
     /// Reads the file. A missing or damaged one is empty. `None` for a node without a database or without a
-    /// mesh (links to other nodes).
+    /// mesh.
     pub fn load(config: &Config, has_mesh: bool) -> Option<Arc<Self>> {
         if config.store.url.is_empty() || !has_mesh {
             return None;

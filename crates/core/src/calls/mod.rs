@@ -1,6 +1,6 @@
 //! The rules of voice and video calls for two. The media never passes a node.
 //!
-//! All that nodes know of a call is its *record*: a locked message from the caller, with a
+//! All that nodes know of a call is its *call record*: a locked message from the caller, with a
 //! [mark](crate::model::CallMark) that only a node sets. The state of the call is in the keys of the record's
 //! expansion, which only nodes write.
 //!

@@ -1,6 +1,8 @@
-//! Dismissals of groups. A *final* dismissal also counts as a leave of everybody who was a member at its
-//! time. So it ends even the memberships that its author had not heard of. Dismissals of groups are
-//! final, but not those of discussions and chatrooms.
+//! Final dismissals.
+//!
+//! A *final* dismissal also counts as a leave of everybody who was a member at its time. So it ends even the
+//! memberships that its author had not heard of. Dismissals of groups are final, but not those of discussions
+//! and chatrooms.
 //!
 //! Each dismissal replaces the fact [`GroupSetting::Dismissed`], but the time of a final one has to outlast
 //! later dismissals. Its author therefore writes a record before that fact. Each node has its own record, so

@@ -8,7 +8,7 @@
 //!
 //! | name of the record in [`Table::REPORTS`] | value | an erasure of this user removes it |
 //! | --- | --- | --- |
-//! | the id of a message's case | [`Evidence`] | the author |
+//! | the id of a message's case | [`Evidence`] | the message's sender |
 //! | the id of any case, `/`, and the hash of the reporter | [`Report`] | the reporter |
 //! | the name of a person's report, and `/copy` | [`people::Portrayal`] | the reported person |
 //! | `reporter-` and the hash of a reporter | the cases of people that this user has reported | the reporter |

@@ -1,7 +1,6 @@
 //! The owner node's part: decides whether a user is notified, and of what.
 //!
-//! This runs on the user's owner node. The author of a message passes the receivers here in a call named a
-//! *hand-over* (see `author`).
+//! The author of a message passes the receivers here in a hand-over (see `author`).
 //!
 //! A conversation's notification shows its newest message that the user has neither seen nor read, and that
 //! the user's settings allow. *Seen* means that a visible page of the user has received the message. *Read*
