@@ -36,8 +36,7 @@ pub enum Service {
     PushSeen = 21,
     /// Read marks and recalls that withdraw notifications.
     PushWithdraw = 22,
-    /// Which files a node has. Only versions without checksums ask this.
-    FileCopies = 40,
+    // 40 was used up to release 0.6.
     /// Which parts of an upload are missing.
     FileMissingParts = 41,
     /// Completes an upload.

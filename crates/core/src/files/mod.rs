@@ -85,8 +85,6 @@ pub struct Report {
     pub holdings: Vec<Holding>,
     /// Whether the node is shutting down. Its copies then do not count, and it takes no new ones.
     pub is_leaving: bool,
-    /// Whether its version has no checksums. It only knows whether a copy exists.
-    pub is_outdated: bool,
 }
 
 /// An event for the state machine.

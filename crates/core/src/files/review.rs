@@ -30,8 +30,6 @@ pub(super) struct Answer {
     pub has_checksum: bool,
     /// Whether it is shutting down. Other nodes then do not rely on its copy, and send it none.
     pub is_leaving: bool,
-    /// Whether it runs a version without checksums, which only knows whether a copy exists.
-    pub is_outdated: bool,
 }
 
 /// Tasks for one file, in order. There is at least one. `Send` tasks are alternatives, which end at the first
@@ -145,21 +143,9 @@ impl Review<'_> {
     }
 
     /// Fetches a copy from other nodes, to replace the damaged one here.
-    ///
-    /// A node without a copy also fetches one if the only holder is *outdated*: it runs a version without
-    /// checksums, and can miss that the other copy is lost. The first node by rank that is neither outdated
-    /// nor leaving does this.
     fn fetch(&self) -> Option<Vec<Task>> {
-        let is_needed = if self.own.copy == CopyState::Absent {
-            let taker = self.answers.iter().find(|answer| !answer.is_outdated && !answer.is_leaving);
-            self.holders().count() == 1
-                && self.holders().all(|holder| holder.is_outdated)
-                && !self.awaits_holder
-                && taker.is_some_and(|taker| taker.node == self.own.node)
-        } else {
-            !self.is_good(&self.own)
-        };
-        (is_needed && self.may_transfer).then(|| vec![Task::Fetch])
+        let is_damaged = self.own.copy != CopyState::Absent && !self.is_good(&self.own);
+        (is_damaged && self.may_transfer).then(|| vec![Task::Fetch])
     }
 
     /// Deletes a surplus or damaged copy, after two other nodes have read theirs again.
@@ -179,9 +165,9 @@ impl Review<'_> {
         let own_rank = self.answers.iter().position(|answer| answer.node == self.own.node)?;
         let is_ranked = is_good && self.fault != Some(Fault::IgnoreRank);
         let candidates = if is_ranked { &self.answers[..own_rank] } else { self.answers };
-        let mut good_holders = candidates.iter().filter(|answer| {
-            answer.node != self.own.node && self.is_good(answer) && !answer.is_leaving && !answer.is_outdated
-        });
+        let mut good_holders = candidates
+            .iter()
+            .filter(|answer| answer.node != self.own.node && self.is_good(answer) && !answer.is_leaving);
         let (first, second) = (good_holders.next()?.node, good_holders.next()?.node);
 
         if self.fault == Some(Fault::TrustReadings) {

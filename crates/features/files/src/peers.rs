@@ -16,19 +16,16 @@ use super::{
 };
 use bytes::Bytes;
 use futures_util::{FutureExt as _, StreamExt as _, future, stream};
-use hongyan_core::files::{CopyState, Digest, Holding, Input, Report};
+use hongyan_core::files::{CopyState, Digest, Input, Report};
 use hongyan_core::{
     model::{NodeId, UserKey},
     store::{Space, Store as _},
 };
-use hongyan_hub::peer_calls::{CallError, Service, Stream};
+use hongyan_hub::peer_calls::{Service, Stream};
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use std::{io, ops::Range, sync::Arc, time::Duration};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 
-/// Older versions of Hongyan, which have no checksums, use this service instead of [`REPORT`], [`VERIFY`] and
-/// [`CHANGED`].
-const HAS: Service = Service::FileCopies;
 const MISSING: Service = Service::FileMissingParts;
 const FINISH: Service = Service::FileFinish;
 const TRANSFER: Service = Service::FileTransfer;
@@ -67,12 +64,10 @@ impl Files {
     }
 
     fn answer_about_copies(self: &Arc<Self>) {
-        self.answer(HAS, |files, ids: Vec<FileId>| async move {
-            let has = files.has_good(ids).await;
-            has.map(|has| (has, files.copies.is_leaving()))
+        // Release 0.6 reads a flag after the report. It is always `false`.
+        self.answer(REPORT, |files, asked: Vec<(FileId, u64)>| async move {
+            files.report(asked).await.map(|report| (report, false))
         });
-
-        self.answer(REPORT, |files, asked: Vec<(FileId, u64)>| async move { files.report(asked).await });
 
         self.answer(VERIFY, |files, (id, size): (FileId, u64)| async move {
             let digest = files.read_copy(id, size).await?.digest();
@@ -147,20 +142,9 @@ impl Files {
         if node == self.node {
             return self.report(files.to_vec()).await;
         }
-        match self.calls.call::<_, Result<Report>>(node, REPORT, files, CALL_TIMEOUT).await {
-            Err(CallError::UnknownService) => {}
-            report => return report?,
-        }
-
-        // The node runs a version without checksums.
-        let ids: Vec<FileId> = files.iter().map(|(id, _)| *id).collect();
-        let (has, is_leaving) =
-            self.calls.call::<_, Result<(Vec<bool>, bool)>>(node, HAS, &ids, CALL_TIMEOUT).await??;
-        let holding = |has| Holding {
-            copy: if has { CopyState::Unread } else { CopyState::Absent },
-            has_checksum: false,
-        };
-        Ok(Report { holdings: has.into_iter().map(holding).collect(), is_leaving, is_outdated: true })
+        let (report, _) =
+            self.calls.call::<_, Result<(Report, bool)>>(node, REPORT, files, CALL_TIMEOUT).await??;
+        Ok(report)
     }
 
     /// A linked node that has a copy in any state, other than those in `except`.

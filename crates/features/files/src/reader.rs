@@ -199,8 +199,7 @@ impl Reader {
         }
     }
 
-    /// Reads a range from another node, and verifies it. The sender may not have verified it, if it runs an
-    /// older version.
+    /// Reads a range from another node, and verifies it.
     async fn read_from(&self, node: NodeId, range: &Range<u64>) -> Result<Bytes> {
         let blocks = self.blocks_of(range);
         let mut bytes = Vec::new();

@@ -12,7 +12,7 @@ use super::{
     source::{Source, blocking},
     spool::Spool,
 };
-use hongyan_core::files::{CopyState, Digest, Holding, Input, Report, Stamp, Task};
+use hongyan_core::files::{Digest, Holding, Input, Report, Stamp, Task};
 use hongyan_core::model::Timestamp;
 use std::{sync::Arc, time::Duration};
 
@@ -90,22 +90,7 @@ impl Files {
             has_checksum: !keeper.lacks_checksum(id.0),
         };
         let holdings = files.into_iter().zip(copies).map(holding).collect();
-        Ok(Report { holdings, is_leaving: self.copies.is_leaving(), is_outdated: false })
-    }
-
-    /// For each id, whether this node has a copy that is not known to be damaged.
-    pub(super) async fn has_good(&self, ids: Vec<FileId>) -> Result<Vec<bool>> {
-        let records: Vec<_> = {
-            let keeper = self.copies.keeper.lock();
-            ids.iter().map(|id| keeper.record(id.0)).collect()
-        };
-        let sizes = records.iter().map(|record| record.map_or(0, |record| record.size));
-        let states = self.disk.states(ids.into_iter().zip(sizes).collect()).await?;
-        let has = records.iter().zip(states).map(|(record, state)| match record {
-            Some(record) => state.is_good(record.checksum),
-            None => state != CopyState::Absent,
-        });
-        Ok(has.collect())
+        Ok(Report { holdings, is_leaving: self.copies.is_leaving() })
     }
 
     /// Notes that the copy on this disk is damaged.

@@ -74,7 +74,6 @@ impl Keeper {
                 copy: report.holdings[index].copy,
                 has_checksum: report.holdings[index].has_checksum,
                 is_leaving: report.is_leaving,
-                is_outdated: report.is_outdated,
             };
             let mut answers: Vec<_> = reports.iter().map(answer).collect();
             answers.sort_by_cached_key(|answer| rank(id, answer.node));

@@ -41,7 +41,6 @@ impl World {
             94..96 => self.toggle_link(node),
             96 => self.nodes[node].is_full = !self.nodes[node].is_full,
             97..99 => self.damage(node),
-            99 if self.nodes[node].is_outdated => self.upgrade(node),
             99 if runs => self.leave(node),
             _ => {}
         }
@@ -72,7 +71,7 @@ impl World {
 
     /// Completes an upload, if the node accepts one.
     pub fn upload(&mut self, node: usize) -> Option<Id> {
-        if !self.is_ready(node) || self.nodes[node].is_full || self.keeper(node).is_none() {
+        if !self.is_ready(node) || self.nodes[node].is_full {
             return None;
         }
         let file = self.new_file();
@@ -86,7 +85,7 @@ impl World {
         Some(file)
     }
 
-    /// Removes the record of a file, and leaves its checksum, as an outdated node does.
+    /// Removes the record of a file, and leaves its checksum.
     fn delete(&mut self, node: usize) {
         let known = self.nodes[node].disk.records.iter().filter(|(_, records)| records.is_live.is_some());
         let known = known.map(|(file, _)| *file).collect();
@@ -131,12 +130,6 @@ impl World {
             }
         }
         self.files.entry(file).or_default().is_harmed = true;
-    }
-
-    pub fn upgrade(&mut self, node: usize) {
-        self.kill(node);
-        self.nodes[node].is_outdated = false;
-        self.start(node);
     }
 
     /// Begins to shut a node down.

@@ -2,7 +2,7 @@
 //!
 //! Two to five nodes run a [`Keeper`](crate::files::Keeper) each. Nodes are killed, start again with an empty
 //! or an old disk, lose links, fill up, and have copies damaged, while files are uploaded and deleted. Some
-//! files and some nodes are those of a version without checksums. The log is a list of changes that each node
+//! files are from a version without checksums. The log is a list of changes that each node
 //! follows at its own pace.
 //!
 //! | | invariant |

@@ -3,7 +3,7 @@
 
 use super::world::{Blob, Content, ORIGINAL, Pending, SIZE, World, Write, digest, id, index};
 use crate::{
-    files::{CopyState, Effect, Holding, Id, Input, Report, Task},
+    files::{Effect, Holding, Id, Input, Report, Task},
     sim::world::Failure,
 };
 
@@ -45,17 +45,12 @@ impl World {
     }
 
     fn report(&self, node: usize, files: &[(Id, u64)]) -> Report {
-        let holding = |(file, _): &(Id, u64)| match self.keeper(node) {
-            Some(keeper) => {
-                Holding { copy: self.state(node, *file), has_checksum: !keeper.lacks_checksum(*file) }
-            }
-            None => {
-                let copy = self.blob(node, *file).map_or(CopyState::Absent, |_| CopyState::Unread);
-                Holding { copy, has_checksum: false }
-            }
+        let keeper = self.keeper(node).expect("only running nodes are asked");
+        let holding = |(file, _): &(Id, u64)| Holding {
+            copy: self.state(node, *file),
+            has_checksum: !keeper.lacks_checksum(*file),
         };
-        let holdings = files.iter().map(holding).collect();
-        Report { holdings, is_leaving: self.is_leaving(node), is_outdated: self.nodes[node].is_outdated }
+        Report { holdings: files.iter().map(holding).collect(), is_leaving: self.is_leaving(node) }
     }
 
     fn carry_out(&mut self, node: usize, effect: Effect) -> Result<Option<Pending>, Failure> {
@@ -103,7 +98,7 @@ impl World {
             }
             Task::Verify(other, wanted) => {
                 let other = index(other);
-                let answers = self.is_linked(node, other) && self.keeper(other).is_some();
+                let answers = self.is_linked(node, other);
                 answers && self.read(other, file).map(digest) == Some(wanted) && !self.is_leaving(other)
             }
             Task::Adopt(wanted) => match self.read(node, file).filter(|content| digest(*content) == wanted) {
@@ -141,9 +136,7 @@ impl World {
 
     /// Stores a copy, unless the node has no room or cannot know that it is better than its own.
     fn store(&mut self, node: usize, file: Id, content: Content) -> bool {
-        let is_outdated = self.nodes[node].is_outdated;
         let is_wanted = match self.checksum(node, file) {
-            _ if is_outdated => true,
             Some(right) => content == right,
             None => !self.state(node, file).is_good(None),
         };

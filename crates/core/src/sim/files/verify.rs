@@ -64,7 +64,8 @@ impl World {
         for node in self.all() {
             self.nodes[node].is_full = false;
             if self.keeper(node).is_none() || self.is_leaving(node) {
-                self.upgrade(node);
+                self.kill(node);
+                self.start(node);
             }
         }
         self.relink();

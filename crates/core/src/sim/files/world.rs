@@ -90,8 +90,6 @@ pub struct Node {
     pub disk: Disk,
     pub backup: Disk,
     pub is_full: bool,
-    /// It runs a version without checksums, which only answers and takes copies here.
-    pub is_outdated: bool,
 }
 
 /// What the simulator knows about a file.
@@ -146,9 +144,7 @@ impl World {
             fault,
         };
         world.add_old_files();
-        let is_mixed = world.rng.chance(300);
         for node in world.all() {
-            world.nodes[node].is_outdated = is_mixed && node > 0 && world.rng.chance(500);
             world.follow_log(node, usize::MAX);
             world.start(node);
         }
@@ -169,8 +165,7 @@ impl World {
     }
 
     pub fn keeper(&self, node: usize) -> Option<&Keeper> {
-        let node = &self.nodes[node];
-        node.process.as_ref().filter(|_| !node.is_outdated).map(|process| &process.keeper)
+        self.nodes[node].process.as_ref().map(|process| &process.keeper)
     }
 
     pub fn is_ready(&self, node: usize) -> bool {
@@ -246,7 +241,7 @@ impl World {
 
     /// Gives an input to a running node, and collects its effects.
     pub fn input(&mut self, node: usize, input: Input) {
-        let Node { process: Some(process), is_outdated: false, .. } = &mut self.nodes[node] else { return };
+        let Some(process) = &mut self.nodes[node].process else { return };
         process.keeper.handle(input, self.now);
         while let Some(effect) = process.keeper.poll(self.now) {
             process.pending.push(Pending::Effect(effect));
