@@ -8,7 +8,7 @@ use bytes::Bytes;
 use futures_util::FutureExt as _;
 use hongyan_bench::network::Proxy;
 use hongyan_core::model::NodeId;
-use hongyan_mesh::{Event, Hello, Lane, MeshOptions, PeerState};
+use hongyan_mesh::{Event, Lane, MeshOptions, PeerState};
 use hongyan_test_support::wait::{in_time, until};
 use parking_lot::Mutex;
 use std::{
@@ -161,28 +161,25 @@ async fn offices_can_use_the_same_private_address() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn only_peers_that_support_relayed_links_get_their_stream() {
-    let cluster = Cluster::new(&["a", "old", "new"]);
+async fn a_direct_link_has_a_stream_for_relayed_links() {
+    let cluster = Cluster::new(&["a", "b"]);
     let mut a = cluster.start("a", &[]);
-    for (name, features, expected) in [("old", 0, &[1, 2, 3, 4][..]), ("new", 1, &[1, 2, 3, 4, 17])] {
-        let to = a.handle.local_addr().unwrap();
-        let (_endpoint, connection) = rogue::connect(to, cluster.certs(), Some(name)).await;
-        let hello = Hello { features, ..rogue::hello(name) };
-        let _control = rogue::handshake_with(&connection, &hello, a.id()).await;
-        a.wait_for_link(name).await;
+    let to = a.handle.local_addr().unwrap();
+    let (_endpoint, connection) = rogue::connect(to, cluster.certs(), Some("b")).await;
+    let _control = rogue::handshake(&connection, "b", a.id()).await;
+    a.wait_for_link("b").await;
 
-        let mut lanes = BTreeMap::new();
-        while lanes.len() < expected.len() {
-            let mut stream = in_time("a lane", connection.accept_uni()).await.unwrap();
-            let mut preamble = [0; 5];
-            stream.read_exact(&mut preamble).await.unwrap();
-            lanes.insert(preamble[4], stream);
-        }
-        assert_eq!(lanes.keys().copied().collect::<Vec<_>>(), expected, "{name}");
-
-        // A link opens all its streams when it begins, so another one would arrive before this frame.
-        a.handle.send(NodeId::of(name), Lane::Chat, Bytes::from_static(b"marker")).unwrap();
-        in_time("the marker", lanes.get_mut(&1).unwrap().read_exact(&mut [0])).await.unwrap();
-        assert!(connection.accept_uni().now_or_never().is_none(), "{name}");
+    let mut lanes = BTreeMap::new();
+    while lanes.len() < 5 {
+        let mut stream = in_time("a lane", connection.accept_uni()).await.unwrap();
+        let mut preamble = [0; 5];
+        stream.read_exact(&mut preamble).await.unwrap();
+        lanes.insert(preamble[4], stream);
     }
+    assert_eq!(lanes.keys().copied().collect::<Vec<_>>(), [1, 2, 3, 4, 17]);
+
+    // A link opens all its streams when it begins, so another one would arrive before this frame.
+    a.handle.send(NodeId::of("b"), Lane::Chat, Bytes::from_static(b"marker")).unwrap();
+    in_time("the marker", lanes.get_mut(&1).unwrap().read_exact(&mut [0])).await.unwrap();
+    assert!(connection.accept_uni().now_or_never().is_none());
 }

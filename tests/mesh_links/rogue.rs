@@ -1,7 +1,7 @@
 //! A peer that can violate the protocol.
 
 use hongyan_core::model::NodeId;
-use hongyan_mesh::{FEATURES, Hello, PROTOCOL, Welcome};
+use hongyan_mesh::{FEATURES, Hello, PROTOCOL, Welcome, trust::Roster};
 use hongyan_test_support::wait::in_time;
 use quinn::{ClientConfig, Connection, ConnectionError, Endpoint, RecvStream, SendStream};
 use rustls::{
@@ -118,23 +118,15 @@ fn with_length(body: Vec<u8>) -> Vec<u8> {
 
 /// Performs a valid handshake, so that a link is established.
 pub async fn handshake(connection: &Connection, name: &str, node: NodeId) -> (SendStream, RecvStream) {
-    handshake_with(connection, &hello(name), node).await
-}
-
-/// Like [`handshake`], with this hello.
-pub async fn handshake_with(
-    connection: &Connection,
-    hello: &Hello,
-    node: NodeId,
-) -> (SendStream, RecvStream) {
-    let mut out = send_hello(connection, hello).await;
+    let mut out = send_hello(connection, &hello(name)).await;
     let mut control = connection.accept_uni().await.unwrap();
     control.read_exact(&mut [0; 5]).await.unwrap();
     read_body(&mut control).await;
+    exchange_rosters(&mut out, &mut control).await;
     let welcome =
         with_length(postcard::to_vec(&Welcome { version: *PROTOCOL.end(), linked: false }).unwrap());
     // The follower, which has the larger id, sends its welcome first.
-    if NodeId::of(&hello.node) > node {
+    if NodeId::of(name) > node {
         out.write_all(&welcome).await.unwrap();
         read_body(&mut control).await;
     } else {
@@ -142,6 +134,16 @@ pub async fn handshake_with(
         out.write_all(&welcome).await.unwrap();
     }
     (out, control)
+}
+
+/// Sends an empty roster, and skips that of the node.
+async fn exchange_rosters(out: &mut SendStream, control: &mut RecvStream) {
+    let roster = postcard::to_vec(&Roster::default()).unwrap();
+    out.write_all(&[&(roster.len() as u32).to_be_bytes()[..], &roster].concat()).await.unwrap();
+
+    let mut length = [0; 4];
+    control.read_exact(&mut length).await.unwrap();
+    control.read_exact(&mut vec![0; u32::from_be_bytes(length) as usize]).await.unwrap();
 }
 
 async fn read_body(stream: &mut RecvStream) {

@@ -121,7 +121,7 @@ impl Membership {
         let Some(mesh) = &self.parts.mesh else { return };
         tasks.spawn("roster", &(self.clone(), mesh.clone()), |(this, mesh)| async move {
             tokio::join!(
-                this.spread_roster(&mesh),
+                this.spread_roster(),
                 this.follow_roster(&mesh),
                 this.keep_files_current(&mesh),
                 this.forget_removed(&mesh),

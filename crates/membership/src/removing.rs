@@ -19,8 +19,8 @@ use std::{
 };
 use tracing::info;
 
-/// A node of release 0.3 takes a removed node back while the two are linked. After this time, the state
-/// machine is therefore told again to forget it.
+/// A node whose roster still lacks the removal takes a removed node back while the two are linked. After this
+/// time, the state machine is therefore told again to forget it.
 const FORGET_AGAIN: Duration = Duration::from_secs(60);
 
 impl Membership {
@@ -154,11 +154,5 @@ fn is_removed(roster: &Roster, id: NodeId) -> bool {
 }
 
 fn why_unconfirmed(mesh: &MeshHandle, node: NodeId) -> Unconfirmed {
-    if mesh.has_roster(node) {
-        Unconfirmed::Failed
-    } else if mesh.is_linked(node) {
-        Unconfirmed::TooOld
-    } else {
-        Unconfirmed::Away
-    }
+    if mesh.is_linked(node) { Unconfirmed::Failed } else { Unconfirmed::Away }
 }

@@ -38,15 +38,14 @@ impl Membership {
     }
 
     /// Sends each change of the roster over each link. Never returns.
-    pub(super) async fn spread_roster(&self, mesh: &MeshHandle) {
+    pub(super) async fn spread_roster(&self) {
         // By link: the roster that the peer has confirmed.
         let mut sent = BTreeMap::new();
         loop {
             let links = self.parts.calls.links();
             sent.retain(|link, _| links.contains(link));
             let roster = &self.roster();
-            let due =
-                links.into_iter().filter(|link| mesh.has_roster(link.0) && sent.get(link) != Some(roster));
+            let due = links.into_iter().filter(|link| sent.get(link) != Some(roster));
             let sends = due.map(|link| async move {
                 self.send_roster(link.0, roster).await.then(|| (link, roster.clone()))
             });
@@ -92,25 +91,17 @@ impl Membership {
         }
     }
 
-    /// What is wrong with the members of the cluster. `peers` has the names of the other nodes that the mesh
-    /// knows.
-    pub fn problems(&self, peers: &[&str]) -> Vec<Problem> {
+    /// What is wrong with the members of the cluster.
+    pub fn problems(&self) -> Vec<Problem> {
         let own = &self.parts.config.node;
         let Some(mesh) = &self.parts.mesh else { return Vec::new() };
         if self.roster().removed.is_empty() {
             return Vec::new();
         }
 
-        let mut reports = Vec::new();
-        for (by, node) in mesh.disputed_removals() {
-            reports.push(Problem::new(Kind::AdmitsRemoved, problems::disputed_removal(own, &by, &node)));
-        }
-        for peer in peers {
-            let id = NodeId::of(peer);
-            if mesh.is_linked(id) && !mesh.has_roster(id) {
-                reports.push(Problem::new(Kind::AdmitsRemoved, problems::too_old(peer)));
-            }
-        }
-        reports
+        let problem = |(by, node): (String, String)| {
+            Problem::new(Kind::AdmitsRemoved, problems::disputed_removal(own, &by, &node))
+        };
+        mesh.disputed_removals().into_iter().map(problem).collect()
     }
 }

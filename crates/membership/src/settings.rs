@@ -5,7 +5,7 @@ use super::{INTERVAL, Membership, TIMEOUT};
 use crate::decisions::settings::{Difference, Summary};
 use hongyan_config::Config;
 use hongyan_core::model::NodeId;
-use hongyan_hub::peer_calls::{CallError, PeerCalls, Service};
+use hongyan_hub::peer_calls::{PeerCalls, Service};
 use hongyan_support::task::blocking;
 use parking_lot::Mutex;
 use std::{collections::BTreeMap, sync::Arc};
@@ -41,10 +41,8 @@ impl Comparison {
                 }
 
                 let (peer, _) = link;
-                let answer = self.calls.call(peer, SERVICE, &(), TIMEOUT).await;
-                // An older version does not have the service, and counts as having no settings.
-                if matches!(answer, Ok(_) | Err(CallError::UnknownService)) {
-                    self.others.lock().insert(link, answer.unwrap_or_default());
+                if let Ok(summary) = self.calls.call(peer, SERVICE, &(), TIMEOUT).await {
+                    self.others.lock().insert(link, summary);
                 }
             }
             tokio::time::sleep(INTERVAL).await;

@@ -5,7 +5,6 @@
 
 use super::{
     ConnectError, MeshHandle,
-    hello::ROSTERS,
     shared::Shared,
     streams::{read_error, write_error},
     trust::{Roster, Trust, TrustError},
@@ -139,11 +138,5 @@ impl MeshHandle {
         let pairs =
             claims.into_iter().flat_map(|(by, nodes)| nodes.into_iter().map(move |node| (by.clone(), node)));
         pairs.filter(|(_, node)| !self.shared.is_removed(node)).collect()
-    }
-
-    /// Whether a node is linked, and its version refuses removed nodes.
-    #[must_use]
-    pub fn has_roster(&self, peer: NodeId) -> bool {
-        self.shared.links.get(peer).is_some_and(|link| link.peer.features & ROSTERS != 0)
     }
 }

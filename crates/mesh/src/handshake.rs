@@ -18,7 +18,7 @@
 use super::{
     error::{ConnectError, code},
     event::PeerInfo,
-    hello::{Hello, MAGIC, ROSTERS, Welcome, body_length, encode},
+    hello::{Hello, MAGIC, Welcome, body_length, encode},
     lanes::Lane,
     link::{Link, Queues},
     member::Member,
@@ -135,9 +135,7 @@ async fn negotiate(shared: &Arc<Shared>, connection: &Connection) -> Result<Esta
     let version = validated?;
     check_name_and_level(shared, &name, &hello)?;
 
-    if hello.features & ROSTERS != 0 {
-        shared.exchange_rosters(&name, &mut out, &mut control).await?;
-    }
+    shared.exchange_rosters(&name, &mut out, &mut control).await?;
     shared.check_roster(&name, connection)?;
 
     let peer = peer_info(shared, name, hello, version);

@@ -25,7 +25,7 @@ pub(super) const MAX_HELLO: usize = 2_048;
 pub(super) const MAX_SKEW_US: u64 = hongyan_core::time::micros(hongyan_core::access::MAX_ID_AHEAD);
 /// Lane number of a stream for a single gossip message that is too long for a datagram.
 pub(super) const GOSSIP_STREAM: u8 = 16;
-/// Lane number of the stream that carries relayed links. Only direct links with [`RELAY`] have it.
+/// Lane number of the stream that carries relayed links. Only direct links have it.
 pub(super) const RELAY_STREAM: u8 = 17;
 
 /// Supported protocol versions. Builds before the first release had version 1.
@@ -33,10 +33,8 @@ pub const PROTOCOL: RangeInclusive<u16> = 2..=2;
 /// The feature level of this version (which kinds of data it can read), as nodes announce it: level n sets
 /// the n lowest bits.
 pub const FEATURES: u64 = (1 << LEVEL) - 1;
-/// The bit of nodes that have relayed links and carry those of others. It is also the bit of level 1.
-pub(super) const RELAY: u64 = 0b1;
-/// The bit of nodes that exchange rosters (the lists of admitted and removed nodes) in the handshake. The
-/// upper 32 bits are not part of the level.
+/// Release 0.6 exchanges rosters in the handshake only with a peer that sets this bit. The upper 32 bits are
+/// not part of the level.
 pub(super) const ROSTERS: u64 = 1 << 32;
 /// The bit of nodes that send and read [copies](super::redundancy).
 pub(super) const COPIES: u64 = 1 << 33;

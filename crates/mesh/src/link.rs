@@ -9,7 +9,7 @@ use super::{
     calls::{self, Slots},
     error::CloseReason,
     event::{Event, PeerInfo},
-    hello::{COPIES, GOSSIP_STREAM, MAGIC, RELAY},
+    hello::{COPIES, GOSSIP_STREAM, MAGIC},
     lanes::Lane,
     meter::{self, Meter},
     queue::{LaneQueue, SendError},
@@ -99,7 +99,7 @@ impl Link {
 
     /// Whether it has a stream for relayed links.
     pub(super) const fn carries(&self) -> bool {
-        !self.is_relayed && self.peer.features & RELAY != 0
+        !self.is_relayed
     }
 
     /// Whether a lane can have copies. A relayed link loses no packets of its own.

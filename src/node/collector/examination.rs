@@ -42,8 +42,7 @@ impl Collector {
             let text = format!("{}. Set the same value on all nodes", difference.text);
             problems.push(Problem::new(Kind::SettingsDiffer, text));
         }
-        let peers: Vec<_> = status.nodes.iter().map(|peer| peer.node.as_str()).collect();
-        problems.extend(self.membership.problems(&peers));
+        problems.extend(self.membership.problems());
 
         problems.extend(Kind::Certificate.each(self.certificate_problems(status)));
         problems

@@ -7,10 +7,3 @@ pub fn disputed_removal(own: &str, by: &str, node: &str) -> String {
          on {own}. Otherwise, restart that node to end this report"
     )
 }
-
-/// A linked node is too old to keep the list of the removed nodes.
-pub fn too_old(node: &str) -> String {
-    format!(
-        "{node} runs an older version, which still accepts removed nodes and sends them all data. Upgrade it"
-    )
-}

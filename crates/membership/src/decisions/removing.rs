@@ -1,6 +1,5 @@
 //! Which nodes may be removed, what could be lost with them, and what the operator is told.
 
-use super::problems::too_old;
 use anyhow::bail;
 use hongyan_config::{App, Config};
 use hongyan_core::model::NodeId;
@@ -91,8 +90,6 @@ pub fn risk_of_files(unavailable: Option<usize>) -> Option<String> {
 pub enum Unconfirmed {
     /// It is linked, and has not stored the roster.
     Failed,
-    /// It is linked, and its version has no roster.
-    TooOld,
     /// It is not linked.
     Away,
 }
@@ -156,7 +153,6 @@ impl Outcome<'_> {
             Unconfirmed::Failed => Some(format!(
                 "{name} has not confirmed the removal. See hongyan status, and repeat the command"
             )),
-            Unconfirmed::TooOld => Some(too_old(name)),
             Unconfirmed::Away => None,
         };
         self.unconfirmed.iter().filter_map(failure).collect()
@@ -236,14 +232,17 @@ mod tests {
             had_members: true,
             risks: vec!["west is running".into()],
             has_new_authority: false,
-            unconfirmed: vec![("north", Unconfirmed::Away), ("south", Unconfirmed::TooOld)],
+            unconfirmed: vec![("north", Unconfirmed::Away), ("south", Unconfirmed::Failed)],
             secrets: Vec::new(),
         };
 
         let lines = outcome.lines();
         assert_eq!(lines[..2], ["Warning: west is running", "Removed from the cluster: west."]);
         assert!(lines[2].starts_with("north is away. It refuses west"), "{lines:?}");
-        assert_eq!(outcome.failures(), [too_old("south")]);
+        assert_eq!(
+            outcome.failures(),
+            ["south has not confirmed the removal. See hongyan status, and repeat the command"]
+        );
     }
 
     #[test]

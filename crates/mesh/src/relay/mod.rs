@@ -12,7 +12,7 @@
 //! Routes come from *announcements*: each node tells its direct peers which nodes it reaches, and which
 //! addresses it knows.
 //!
-//! Invariants: only direct links with [`RELAY`](super::hello::RELAY) carry packets. A packet is dropped if it
+//! Invariants: only direct links carry packets. A packet is dropped if it
 //! has no route or its queue is full; QUIC sends it again.
 
 mod frame;
