@@ -1,6 +1,7 @@
 //! `hongyan demo`, `status` and `drain` with several nodes.
 
 mod backup;
+mod checksums;
 mod database;
 mod documents;
 mod import;

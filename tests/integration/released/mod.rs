@@ -8,6 +8,7 @@ mod replay;
 mod webhooks;
 
 use crate::common::{TestNode, until};
+use hongyan_core::replica::LEVEL;
 use hongyan_test_support::postgres::{self, Server};
 use replay::{Replay, Transport};
 use serde_json::Value;
@@ -119,6 +120,10 @@ async fn open_and_replay(recording: &Path, url: String, transport: Transport) {
     let node = node.restart().await;
     replay.run("reads", node.address, transport).await;
     replay.run("writes", node.address, transport).await;
+
+    // The other node of the recording is gone, and holds the level back.
+    node.hub.forget_all(&node.hub.status().await.unwrap().outdated).await.unwrap();
+    until("the feature level has risen", async || node.hub.level() == LEVEL).await;
     node.stop().await.unwrap();
 }
 
