@@ -57,8 +57,6 @@ pub enum Kind {
     Task,
     /// Somebody has held a periodic job, so its work is not done.
     JobHeld,
-    /// A node that does not know policies may serve the clients of an app that has one.
-    PolicyIgnored,
     /// A periodic job fails or is late.
     Job,
     /// Another process has the name of a node, which therefore serves nobody.
@@ -110,13 +108,12 @@ impl Kind {
             Self::Push => "Check the credentials of the push service, and that the node can reach it.",
             Self::AppsDiffer => "Give all nodes the same configured apps, and the same store.key_file.",
             Self::SettingsDiffer => "Set the same value on all nodes, and restart them.",
-            Self::AdmitsRemoved => "Upgrade that node, or repeat the removal there.",
+            Self::AdmitsRemoved => "Repeat the removal on this node, or restart it.",
             Self::Certificate => {
                 "Remove the cause that the text names, or replace the files of the certificate."
             }
             Self::Task => "This is a bug. Report the backtrace in the log of the node.",
             Self::JobHeld => "Release the job, or restart the node.",
-            Self::PolicyIgnored => "Upgrade the nodes that the text names, or keep clients away from them.",
             Self::Job => "Remove the cause that the text names. The node tries again by itself.",
             Self::NameInUse => "Let both machines send their data, one after the other. Then keep only one.",
             Self::NoRelay => "Set up a relay, or let the app's calls go directly.",
@@ -149,7 +146,7 @@ impl Kind {
             Self::AppsDiffer | Self::AppSetting | Self::SettingsDiffer => {
                 "docs/operations.md#apps-or-settings-differ"
             }
-            Self::PolicyIgnored | Self::AdmitsRemoved => "docs/operations.md#an-older-node-ignores-a-rule",
+            Self::AdmitsRemoved => "docs/operations.md#a-removal-is-disputed",
             Self::Certificate => "docs/operations.md#a-certificate-expires",
             Self::Task => "docs/operations.md#a-task-has-failed",
             Self::JobHeld | Self::Job => "docs/operations.md#a-job-fails-or-is-late",
@@ -224,7 +221,7 @@ mod tests {
     use serde_json::json;
     use std::{fs, path::Path};
 
-    const CODES: [(Kind, &str); 30] = [
+    const CODES: [(Kind, &str); 29] = [
         (Kind::Overloaded, "overloaded"),
         (Kind::StoreFailed, "store_failed"),
         (Kind::StoreRefuses, "store_refuses"),
@@ -250,7 +247,6 @@ mod tests {
         (Kind::Certificate, "certificate"),
         (Kind::Task, "task"),
         (Kind::JobHeld, "job_held"),
-        (Kind::PolicyIgnored, "policy_ignored"),
         (Kind::Job, "job"),
         (Kind::NameInUse, "name_in_use"),
         (Kind::NoRelay, "no_relay"),

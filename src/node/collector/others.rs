@@ -53,7 +53,6 @@ fn is_repeated(reported: &Problem, own: &[Problem]) -> bool {
         | Kind::NodesDiffer
         | Kind::Damaged
         | Kind::AdmitsRemoved
-        | Kind::PolicyIgnored
         | Kind::NoRelay
         | Kind::AppSetting
         | Kind::Epochs => own.iter().any(|problem| problem.text == reported.text),
