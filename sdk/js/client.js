@@ -40,7 +40,7 @@ import { pushSupported } from './push-web.js';
  */
 
 /**
- * What a group can have besides its name. Older nodes send none of it.
+ * What a group can have besides its name.
  *
  * @typedef {object} GroupDetails
  * @property {Subject} [subject] set by the back end

@@ -62,8 +62,7 @@ export class Moderation {
    * @param {number} [seconds] as in `mute`
    * @param {{deleteMessages?: boolean}} [options] `deleteMessages`: also delete the user's messages of the last 24
    *   hours in this place
-   * @returns {Promise<{deleted?: number} | undefined>} a result only with `deleteMessages`. It lacks `deleted` if the
-   *   node cannot delete them
+   * @returns {Promise<{deleted: number} | undefined>} a result only with `deleteMessages`
    */
   async ban(place, user, seconds, { deleteMessages } = {}) {
     check({ user, seconds });
@@ -77,7 +76,7 @@ export class Moderation {
     let { deleted, more } = await this.#about('ban', place, fields);
     while (more) {
       const next = await this.#about('ban', place, fields);
-      deleted += next.deleted ?? 0;
+      deleted += next.deleted;
       more = next.more;
     }
     return { deleted };

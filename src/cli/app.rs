@@ -66,8 +66,7 @@ pub(super) struct CreateArguments {
     /// Has no effect
     #[arg(long, hide = true)]
     api_edition: Option<u8>,
-    /// Who the users are: "public" limits what strangers can do to each other, and needs version 0.5 or newer
-    /// on all nodes [default: trusted]
+    /// Who the users are: "public" limits what strangers can do to each other [default: trusted]
     #[arg(long, value_name = "POLICY", value_parser = ["trusted", "public"])]
     policy: Option<String>,
     /// Print the generated secret

@@ -20,7 +20,7 @@ const USAGE = `Usage: scripts/test-generated.sh [OPTION…]
   --program PATH  default: TEST_HONGYAN, or target/debug/hongyan
   --quick         leave out the slow operations and failures
   --plant         end each seed with a real difference, which the nodes have to report
-  --no-retention  do not end with retention. Programs before release 0.5 need this
+  --no-retention  do not end with retention
   --keep-going    go on after violations, and summarise them by kind
   --verbose       print each step, and how often each operation and reader has counted`;
 

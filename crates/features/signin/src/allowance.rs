@@ -49,7 +49,6 @@ impl Payer {
     fn refusal(&self, wait: Duration) -> Failure {
         let (reason, what) = match self {
             Self::SignIns(_) => (Reason::RateLimited, "the user has signed in too often"),
-            // This refusal can be sent to an older node, which does not know `RateLimited`.
             Self::AddedDevices(_) => (Reason::TooManyCodes, "the user has added too many devices"),
             Self::Logouts(_) => {
                 (Reason::RateLimited, "the token is still valid: the user has logged out too often")
