@@ -153,14 +153,12 @@ fn table(status: &Status) -> String {
     hints::adapt(&lines.join("\n")).into()
 }
 
-/// Each problem, and below it its entry in the manual. Nodes of release 0.4 name none.
+/// Each problem, and below it its entry in the manual.
 fn problems(status: &Status) -> Vec<String> {
     let mut lines = Vec::new();
-    for (place, text) in status.problems.iter().enumerate() {
-        lines.push(format!("{} {text}", output::red("!")));
-        lines.extend(
-            status.problem_details.get(place).map(|problem| format!("  See {}", problem.kind.link())),
-        );
+    for problem in &status.problem_details {
+        lines.push(format!("{} {}", output::red("!"), problem.text));
+        lines.push(format!("  See {}", problem.kind.link()));
     }
     lines
 }
@@ -290,11 +288,12 @@ mod tests {
         let lag = json!([{ "node": "us-1", "items": MAX_LAG }]);
         let backlog = json!([{ "node": "ap-1", "items": 1, "more": false, "seconds": 65.0 },
             { "node": "us-1", "items": MAX_LAG, "more": true, "seconds": 17.31 }]);
+        let text = "link to ap-1 refused: the clock of ap-1 is 3600 s ahead";
         let status = json!({ "node": "eu-1", "region": "eu", "url": "", "address": "eu:7400",
             "version": "0.1.0", "protocol": 1, "uptime": 4000, "state": "ready", "sessions": 12, "online": 5,
             "items": 12000, "lag": lag, "replicated": false, "nodes": [ap, us], "level": 0, "outdated": ["ap-1"],
             "epochs": 3, "backlog": backlog,
-            "problems": ["link to ap-1 refused: the clock of ap-1 is 3600 s ahead"] });
+            "problems": [text], "problem_details": [{ "kind": "link_refused", "text": text }] });
         serde_json::from_value(status).unwrap()
     }
 
@@ -318,7 +317,8 @@ Feature level 0. It cannot rise while these nodes run an older version or are no
 If a node is gone for good, remove it: hongyan node remove ap-1
 eu-1 makes no backups. Set backup.to, see docs/backups.md.
 
-! link to ap-1 refused: the clock of ap-1 is 3600 s ahead";
+! link to ap-1 refused: the clock of ap-1 is 3600 s ahead
+  See docs/operations.md#a-node-is-refused";
         assert_eq!(table(&status()), expected);
     }
 

@@ -49,7 +49,7 @@ pub enum Kind {
     AppsDiffer,
     /// A setting that must be equal on all nodes is not.
     SettingsDiffer,
-    /// A node still accepts a removed one.
+    /// A removed node claims the removal of a member.
     AdmitsRemoved,
     /// A certificate is missing, expires, or cannot be renewed.
     Certificate,

@@ -65,7 +65,7 @@ async fn a_file_gets_checksums_when_all_its_copies_are_equal_and_different_copie
 
     // The new checksums find damage.
     fs::write(path(&east, &equal), WRONG).unwrap();
-    let download = http(east.address, &format!("GET /files/{equal}"), &[], "").await.unwrap();
+    let download = http(east.address, &format!("GET /v1/files/{equal}"), &[], "").await.unwrap();
     assert_eq!(download.text(), RIGHT);
 
     fs::remove_file(path(&east, &different)).unwrap();
