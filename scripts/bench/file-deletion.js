@@ -6,7 +6,7 @@
  */
 
 import { parseArgs } from 'node:util';
-import { App, LEVEL, SECRET, configureApps, room } from '../../tests/services/support/apps.js';
+import { App, SECRET, configureApps, room } from '../../tests/services/support/apps.js';
 import { at, download } from '../../tests/services/support/files.js';
 import { becomes, post, upload } from '../../tests/services/support/photos.js';
 import { Nodes } from '../../tests/support/configured-nodes.js';
@@ -30,7 +30,6 @@ await withCleanup(async (t) => {
   const apps = [{ key: app.key, secret: SECRET }];
   const settings = { 'store.reserve': 16, 'files.reserve': 16 };
   const nodes = await cluster.start(3, {}, settings, (all) => all.forEach((node) => configureApps(node, apps)));
-  for (const node of nodes) await until(async () => (await node.status()).level >= LEVEL);
 
   await app.createRoom('show');
   const eve = await app.connect('eve');

@@ -3,12 +3,13 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { applyAmendment } from '../../sdk/js/hongyan.js';
+import { levelReached } from '../support/admin.js';
 import { Cluster } from '../support/cluster.js';
 import { binary } from '../support/node-process.js';
 import { text } from '../support/sdk-client.js';
 import { until } from '../support/wait.js';
 import { counter } from './support/push.js';
-import { Users, levelReached, oldClient } from './support/users.js';
+import { Users, oldClient } from './support/users.js';
 
 const cluster = new Cluster(binary, ['east', 'west']);
 const users = new Users();

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { createHmac, randomUUID } from 'node:crypto';
 import { after, before, describe, test } from 'node:test';
 import jsQR from 'jsqr';
-import { settled } from '../support/admin.js';
+import { levelReached, settled } from '../support/admin.js';
 import { Cluster } from '../support/cluster.js';
 import { open } from '../support/frame-client.js';
 import { binary } from '../support/node-process.js';
@@ -32,7 +32,6 @@ import {
 } from './support/devices.js';
 import { variables } from './support/files.js';
 import { PushService, expectOutcome } from './support/push.js';
-import { levelReached } from './support/users.js';
 
 const expiryOf = (token) => Buffer.from(token, 'base64url').readBigUInt64BE(9);
 

@@ -2,9 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { settled, statusOf } from '../support/admin.js';
-import { until } from '../support/wait.js';
-import { LEVEL, group, room } from './support/apps.js';
+import { levelReached, settled } from '../support/admin.js';
+import { group, room } from './support/apps.js';
 import { becomes, startWithRelay } from './support/contacts.js';
 import { messages, say } from './support/wire.js';
 
@@ -13,7 +12,7 @@ const PLACES = [room('show'), group('club')];
 test('a ban and a removal delete what a node that was cut off has accepted until then, also after a restart', async (t) => {
   const { nodes, connect, setCut } = await startWithRelay(t, { contacts: null });
   const [east, west] = nodes;
-  for (const node of nodes) await until(async () => (await statusOf(node)).level >= LEVEL, 'the feature level');
+  await levelReached(...nodes);
   const [eve, bo] = await connect('eve bo', east);
   await east.backend.call('group/create', { groupId: 'club', groupName: 'Club', userId: ['eve', 'bo'] });
   await east.backend.call('chatroom/create_new', { chatroomId: 'show' });

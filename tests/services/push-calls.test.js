@@ -6,7 +6,6 @@ import { settled } from '../support/admin.js';
 import { Nodes } from '../support/configured-nodes.js';
 import { Device } from '../support/frame-client.js';
 import { call } from '../support/server-api.js';
-import { until } from '../support/wait.js';
 import { PushService, absent, say } from './support/push.js';
 import { newId } from './support/wire.js';
 
@@ -19,9 +18,7 @@ async function start(t, count, delay) {
   const group = new Nodes();
   t.after(() => group.remove());
   group.app = { calls: { enabled: true } };
-  const nodes = await group.start(count, {}, { 'push.delay': delay, 'push.allow_hosts': '127.0.0.1' });
-  for (const node of nodes) await until(async () => (await node.status()).level >= 6, 'feature level 6');
-  return nodes;
+  return group.start(count, {}, { 'push.delay': delay, 'push.allow_hosts': '127.0.0.1' });
 }
 
 async function connect(t, node, user, options) {

@@ -9,6 +9,7 @@ import { randomUUID } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
+import { levelReached } from '../support/admin.js';
 import { open } from '../support/frame-client.js';
 import { binary } from '../support/node-process.js';
 import { environment } from '../support/real-node.js';
@@ -26,8 +27,7 @@ before(async () => {
   await cluster.start();
   [east, west] = cluster.nodes.values();
   backend = new Backend(east);
-  for (const node of [east, west])
-    await until(async () => (await (await fetch(`${node.admin}/status`)).json()).level >= 2, 'feature level 2');
+  await levelReached(east, west);
 });
 
 after(async () => {

@@ -2,10 +2,11 @@
 
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
+import { levelReached } from '../support/admin.js';
 import { Cluster } from '../support/cluster.js';
 import { binary } from '../support/node-process.js';
 import { until } from '../support/wait.js';
-import { Users, levelReached, oldClient } from './support/users.js';
+import { Users, oldClient } from './support/users.js';
 import { device, messages, say, to } from './support/wire.js';
 
 const cluster = new Cluster(binary, ['east', 'west', 'south']);

@@ -4,14 +4,14 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { job } from '../support/admin.js';
+import { job, levelReached } from '../support/admin.js';
 import { Cluster } from '../support/cluster.js';
 import { binary } from '../support/node-process.js';
 import { environment, RealNode } from '../support/real-node.js';
 import { text } from '../support/sdk-client.js';
 import { until } from '../support/wait.js';
 import { marksBelow as marks } from './support/features.js';
-import { Users, levelReached } from './support/users.js';
+import { Users } from './support/users.js';
 
 const cluster = new Cluster(binary, ['east', 'west', 'south']);
 const users = new Users();

@@ -12,9 +12,17 @@ import { until } from './wait.js';
 
 /** @typedef {{ data: string }} Node */
 
+/** The feature level of this version. */
+export const LEVEL = 7;
+
 /** The JSON of `/status`. @param {{admin: string}} node with the URL of its admin address */
 export async function statusOf(node) {
   return (await fetch(`${node.admin}/status`)).json();
+}
+
+/** Waits until the nodes have the feature level of this version. @param {...{admin: string}} nodes */
+export async function levelReached(...nodes) {
+  for (const node of nodes) await until(async () => (await statusOf(node)).level >= LEVEL, 'the feature level');
 }
 
 /**

@@ -7,6 +7,7 @@ import { execFile } from 'node:child_process';
 import { mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { levelReached } from './admin.js';
 import { KEEP_ALIVE, binary, issueCertificates, meshSettings, setFlags } from './node-process.js';
 import { freePort } from './ports.js';
 import { LocalNode } from './real-node.js';
@@ -14,9 +15,6 @@ import { KEY, SECRET } from './server-api.js';
 import { until } from './wait.js';
 
 const NAMES = ['east', 'west', 'north'];
-
-/** From this feature level on, nodes can store the positions of webhooks. */
-const WEBHOOKS_LEVEL = 3;
 
 const MAX_OUTPUT_BYTES = 1 << 26;
 
@@ -47,7 +45,7 @@ export class Nodes {
   /** Further flags of the nodes and their commands. */
   flags = [];
 
-  /** Returns the nodes once they can store the positions of webhooks. `prepare` gets them before they start. */
+  /** Returns the nodes once their feature level has risen. `prepare` gets them before they start. */
   async start(count, webhooks, settings = {}, prepare = () => {}) {
     this.webhooks = webhooks;
     this.settings = settings;
@@ -62,7 +60,8 @@ export class Nodes {
     await prepare(this.nodes);
 
     await Promise.all(this.nodes.map((node) => node.start()));
-    for (const node of this.nodes) await until(async () => (await node.status()).level >= WEBHOOKS_LEVEL);
+    if (this.nodes.every((node) => node.program === binary)) await levelReached(...this.nodes);
+    else for (const node of this.nodes) await until(async () => (await node.status()).level > 0, 'a feature level');
     return this.nodes;
   }
 

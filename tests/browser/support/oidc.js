@@ -5,6 +5,7 @@ import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before } from 'node:test';
+import { levelReached } from '../../support/admin.js';
 import { Cluster } from '../../support/cluster.js';
 import { environment } from '../../support/real-node.js';
 import { until } from '../../support/wait.js';
@@ -28,7 +29,7 @@ export function useProvider() {
     provider = await IdentityProvider.start([`${Person.server.origin}/`, `${east.url}/`]);
     provider.accounts.ann = member('Ann', { picture: `${east.url}/icon-192.png` });
     Person.browser = await launch();
-    await until(async () => (await (await fetch(`${east.admin}/status`)).json()).level >= 2, 'feature level 2');
+    await levelReached(east);
   });
 
   after(async () => {

@@ -14,9 +14,6 @@ import { Lan, startInternet } from './network.js';
 import { Person } from './person.js';
 import { Relay } from './relay.js';
 
-/** From this feature level on, nodes have calls. */
-const CALLS_LEVEL = 6;
-
 /** A node accepts JWTs only if the secret of the app is this long. */
 const SECRET = 'a-secret-of-at-least-32-characters';
 
@@ -54,7 +51,6 @@ export class Lab {
     const nodes = await cluster.start(count, [], settings, (all) => {
       for (const node of all) node.settings = { region: node.name, 'mesh.public_url': node.url };
     });
-    for (const node of nodes) await until(async () => (await node.status()).level >= CALLS_LEVEL, 'nodes have calls');
     // A client knows only the nodes that its welcome lists.
     for (const node of nodes) await until(async () => (await countListedNodes(node)) === count, 'all nodes are listed');
     return nodes;

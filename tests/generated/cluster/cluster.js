@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { postgres } from '../../services/support/postgres.js';
+import { LEVEL } from '../../support/admin.js';
 import { issueCertificates } from '../../support/node-process.js';
 import { UdpProxy } from '../../support/udp-proxy.js';
 import { ifLate, until } from '../../support/wait.js';
@@ -12,8 +13,6 @@ import { Node, appTable } from './node.js';
 import { Receivers } from './receivers.js';
 
 const NAMES = ['east', 'west', 'north'];
-/** The feature level that the operations need. */
-const LEVEL = 7;
 
 export class Cluster {
   directory = mkdtempSync(join(tmpdir(), 'hongyan-generated-'));

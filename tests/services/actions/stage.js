@@ -2,11 +2,12 @@
 
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
+import { levelReached } from '../../support/admin.js';
 import { open } from '../../support/frame-client.js';
 import { binary } from '../../support/node-process.js';
 import { KEY } from '../../support/server-api.js';
 import { passes, until } from '../../support/wait.js';
-import { App, LEVEL, PUBLIC, SECRET, configureApps } from '../support/apps.js';
+import { App, PUBLIC, SECRET, configureApps } from '../support/apps.js';
 import { Caller } from '../support/console.js';
 import { start } from '../support/contacts.js';
 import { newId } from '../support/wire.js';
@@ -182,7 +183,7 @@ export class PublicStage extends Stage {
   async start() {
     await super.start();
     this.backend.secret = SECRET;
-    await until(async () => (await this.node.status()).level >= LEVEL, 'the feature level');
+    await levelReached(this.node);
   }
 
   sign(user, claims) {

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { settled } from '../../support/admin.js';
+import { levelReached, settled } from '../../support/admin.js';
 import { until } from '../../support/wait.js';
 import { becomes, ids, numbered, start, startWithRelay, uploadPicture } from '../support/contacts.js';
 import { newId } from '../support/wire.js';
@@ -71,7 +71,7 @@ describe('a dismissal', { concurrency: true }, () => {
     const [east, west] = nodes;
     const group = (node, path, userId) =>
       node.forms.call(`group/${path}`, { groupId: 'club', groupName: 'Club', userId });
-    await until(async () => (await east.status()).level >= 4);
+    await levelReached(east);
     await group(east, 'create', 'ann');
     await settled(...nodes);
 

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { levelReached } from '../../support/admin.js';
 import { Cluster } from '../../support/cluster.js';
 import { needs } from '../../support/needs.js';
 import { binary } from '../../support/node-process.js';
@@ -23,7 +24,6 @@ import {
 } from '../support/devices.js';
 import { mountDisk } from '../support/disk.js';
 import { variables } from '../support/files.js';
-import { levelReached } from '../support/users.js';
 
 test(
   'a full disk refuses an added device, but neither a sign-in nor a sign-out',

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { statusOf, withToken } from '../../support/admin.js';
+import { levelReached, statusOf, withToken } from '../../support/admin.js';
 import { Cluster } from '../../support/cluster.js';
 import { needs } from '../../support/needs.js';
 import { binary } from '../../support/node-process.js';
@@ -17,7 +17,6 @@ import { Backend, SETTINGS, history } from '../support/backend.js';
 import { DISK_MIB, mountDisk } from '../support/disk.js';
 import { run } from '../support/files.js';
 import { PushService } from '../support/push.js';
-import { levelReached } from '../support/users.js';
 import { Receiver } from '../support/webhooks.js';
 import { device, refused } from '../support/wire.js';
 

@@ -162,7 +162,6 @@ describe('webhooks of a cluster', { concurrency: 5 }, () => {
     const users = new Users();
     t.after(() => users.disconnect());
     const reported = () => entriesOf(receiver.accepted).map(summarise);
-    await until(async () => (await Promise.all(nodes.map((node) => node.status()))).every(({ level }) => level >= 5));
     await settled(...nodes);
 
     for (const node of nodes) {

@@ -25,8 +25,6 @@ export const SECRET = 'not-a-secret-but-long-enough-to-sign-tokens';
 export const PUBLIC = { policy: 'public' };
 export const CONTACTS = { 'contacts.enabled': true };
 export const SEARCH = { 'search.enabled': true };
-/** The feature level of policies, reports and the settings of rooms. */
-export const LEVEL = 7;
 
 const SETTINGS = {
   'push.allow_hosts': '127.0.0.1',
@@ -323,7 +321,6 @@ export class Site {
     const tables = this.#apps.map((app) => this.#table(app));
     const configure = (nodes) => nodes.forEach((node) => configureApps(node, tables));
     await this.#group.start(this.count, {}, { ...SETTINGS, ...this.settings }, configure);
-    for (const node of this.nodes) await until(async () => (await node.status()).level >= LEVEL, 'the feature level');
   }
 
   /** The settings of an app, with its key, its secret and its webhooks. */

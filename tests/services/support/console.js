@@ -8,7 +8,7 @@ import { readFileSync } from 'node:fs';
 import { createServer, request } from 'node:http';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { statusOf } from '../../support/admin.js';
+import { levelReached } from '../../support/admin.js';
 import { open } from '../../support/frame-client.js';
 import { binary } from '../../support/node-process.js';
 import { RealNode, environment } from '../../support/real-node.js';
@@ -163,7 +163,7 @@ export class Site extends Regions {
     for (const node of nodes) {
       node.backend = new Backend(node);
       node.commands = new Commands(this, node);
-      await until(async () => (await statusOf(node)).level >= 3);
+      await levelReached(node);
     }
     return nodes;
   }
@@ -186,7 +186,7 @@ export async function singleNode() {
   await node.start();
   node.backend = new Backend(node);
   node.commands = new Commands({ settings: SETTINGS }, node);
-  await until(async () => (await statusOf(node)).level >= 3);
+  await levelReached(node);
   return node;
 }
 

@@ -6,6 +6,7 @@ import { createHash, randomBytes } from 'node:crypto';
 import { closeSync, existsSync, openSync, readFileSync, readSync, readdirSync, writeSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { basename, join } from 'node:path';
+import { levelReached, statusOf } from '../../support/admin.js';
 import { Cluster } from '../../support/cluster.js';
 import { binary } from '../../support/node-process.js';
 import { RealNode, environment } from '../../support/real-node.js';
@@ -41,8 +42,8 @@ export async function startCluster(t, names, settings, program = binary) {
   t.after(() => cluster.stop());
   await cluster.start();
   const nodes = [...cluster.nodes.values()];
-  for (const node of nodes)
-    await until(async () => (await (await fetch(`${node.admin}/status`)).json()).level >= 2, 'all nodes have files');
+  if (program === binary) await levelReached(...nodes);
+  else for (const node of nodes) await until(async () => (await statusOf(node)).level > 0, 'a feature level');
   return nodes;
 }
 

@@ -1,9 +1,10 @@
 /** A cluster in which one node runs the last release. */
 
+import { LEVEL, levelReached } from '../../support/admin.js';
 import { Nodes } from '../../support/configured-nodes.js';
 import { binary } from '../../support/node-process.js';
 import { until } from '../../support/wait.js';
-import { App, LEVEL, SECRET, configureApps } from './apps.js';
+import { App, SECRET, configureApps } from './apps.js';
 
 /** The program of the last release. */
 export const lastRelease = process.env.TEST_UPGRADE_FROM;
@@ -40,7 +41,7 @@ export async function mixedCluster(t, forumSettings) {
     west.program = binary;
     configureApps(west, apps(forumSettings));
     await west.start();
-    for (const node of [east, west]) await until(async () => (await node.status()).level >= LEVEL, 'the feature level');
+    await levelReached(east, west);
   }
   return { east, west, shop, forum, upgrade };
 }

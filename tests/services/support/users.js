@@ -4,13 +4,6 @@ import { open } from '../../support/frame-client.js';
 import { client } from '../../support/sdk-client.js';
 import { until } from '../../support/wait.js';
 
-/** Waits until the nodes have the highest feature level. */
-export async function levelReached(...nodes) {
-  const clear = { conversationType: '1', fromUserId: 'nobody', targetId: 'nobody' };
-  for (const node of nodes)
-    await until(async () => (await node.api('conversation/message/history/clean', clear)).code === 200);
-}
-
 export class Users {
   #clients = [];
 

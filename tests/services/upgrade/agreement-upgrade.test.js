@@ -2,12 +2,11 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { settled, statusOf } from '../../support/admin.js';
+import { LEVEL, settled, statusOf } from '../../support/admin.js';
 import { binary } from '../../support/node-process.js';
 import { text } from '../../support/sdk-client.js';
 import { until } from '../../support/wait.js';
 import { COMPARED, DIFFERENCES, alarmIn, compareAll } from '../support/agreement.js';
-import { LEVEL } from '../support/apps.js';
 import { Backend } from '../support/backend.js';
 import { restart, startCluster } from '../support/files.js';
 import { lastRelease, skip } from '../support/mixed-cluster.js';
