@@ -10,7 +10,6 @@ import { App, SECRET, configureApps, room } from '../../tests/services/support/a
 import { at, download } from '../../tests/services/support/files.js';
 import { becomes, post, upload } from '../../tests/services/support/photos.js';
 import { Nodes } from '../../tests/support/configured-nodes.js';
-import { until } from '../../tests/support/wait.js';
 import { spread, withCleanup } from './support/files.js';
 
 const { values } = parseArgs({ options: { rounds: { type: 'string', default: '50' } } });
