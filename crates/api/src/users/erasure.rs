@@ -96,9 +96,6 @@ impl Erasure {
 
     /// Erases users. When it returns, this node shows nothing that they have written. It can be repeated
     /// after an error.
-    ///
-    /// # Errors
-    /// If the store fails, or a node of the cluster is too old.
     pub async fn erase(&self, users: &[UserKey]) -> Result<(), ActionError> {
         // The erasure is written twice. Another node accepts the user's messages until it has stored the
         // first one, which ends the sessions. `settle` waits for that, and the second erasure covers these

@@ -142,7 +142,7 @@ pub enum Input {
     /// The apps with the webhook `messages`, and the time that their receivers need for an event. See
     /// [`Pace`](super::Pace).
     EventTimes(std::collections::BTreeMap<Arc<str>, std::time::Duration>),
-    /// Another node supports this feature level. Follows [`Self::LinkUp`]; without it, the level is 0.
+    /// Another node supports this feature level. Follows [`Self::LinkUp`].
     Level(NodeId, u32),
     /// A link to another node is up.
     LinkUp(NodeId),

@@ -82,9 +82,6 @@ impl QuietHours {
     }
 
     /// Sets or removes the quiet hours of a user.
-    ///
-    /// # Errors
-    /// If the store fails, or a node of the cluster is too old.
     pub async fn write(hub: &Hub, user: &UserKey, hours: Option<&Self>) -> Result<(), Refused> {
         hub.set_record(Table::QUIET_HOURS, user, "", hours).await
     }

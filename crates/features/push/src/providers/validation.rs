@@ -44,9 +44,6 @@ fn check_texts(given: &Registration) -> Result<(), Invalid> {
 impl Push {
     /// The public key with which browsers subscribe, in Base64 for URLs. The first call in a cluster creates
     /// it.
-    ///
-    /// # Errors
-    /// If the store fails, or a node is too old.
     pub async fn public_key(&self) -> Result<String, ActionError> {
         self.providers.webpush.current_key(&self.hub).await
     }
