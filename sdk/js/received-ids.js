@@ -50,14 +50,14 @@ export class ReceivedIds {
     return this.#hashes.has(hash53(id));
   }
 
-  /** Whether the page has received a message. @param {Named} message */
+  /** Whether the page has received a message. Earlier versions have stored ids without their conversation. @param {Named} message */
   hasMessage(message) {
-    return this.has(messageKey(message));
+    return this.has(messageKey(message)) || this.has(message.id);
   }
 
   /** @param {Named} message @returns {boolean} false: the page has already received it */
   addMessage(message) {
-    return this.add(messageKey(message));
+    return !this.has(message.id) && this.add(messageKey(message));
   }
 
   /**
