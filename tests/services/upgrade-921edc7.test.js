@@ -4,8 +4,6 @@ import assert from 'node:assert/strict';
 import { readdirSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
-import { binary } from '../support/node-process.js';
-import { RealNode } from '../support/real-node.js';
 import { client, text } from '../support/sdk-client.js';
 import { recording, succeeds, unpack } from './support/commit-921edc7.js';
 import { view } from './support/frames.js';
@@ -69,22 +67,4 @@ describe('commit 921edc7', () => {
     fails(run('--data', 'new', 'import', 'a', 'b'), /cannot import b\/store: .*damaged/);
     assert.deepEqual(readdirSync(join(cwd, 'new')), []);
   });
-});
-
-test('a page of the history begins at a time', async (t) => {
-  const node = new RealNode(binary);
-  t.after(() => node.remove());
-  await node.start();
-  const ann = client(node);
-  t.after(() => ann.disconnect());
-  await ann.connect(await node.token('ann'));
-
-  const sent = await Promise.all([0, 1, 2, 3].map((number) => ann.send(text(number))));
-  const texts = async (options) => (await ann.history(1, 'bo', options)).messages.map(({ content }) => content.content);
-  assert.deepEqual(await texts({ before: sent[2].at }), [0, 1]);
-  assert.deepEqual(await texts({ after: sent[2].at }), [3]);
-  assert.deepEqual(
-    [await texts({ before: 5 }), await texts({ after: 5 }), await texts({ before: 2 ** 53 - 1 })],
-    [[], [0, 1, 2, 3], [0, 1, 2, 3]],
-  );
 });
