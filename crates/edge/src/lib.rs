@@ -246,7 +246,7 @@ impl Edge {
         while let Some((link, uploader)) = self.hub.unused_picture().await {
             if let Some(id) = hongyan_interfaces::files::FileId::in_link(&link) {
                 // The error of the store is logged, and the picture stays.
-                let _ = requests::profile::release_picture(&self, &self.hub, id, uploader).await;
+                let _ = requests::users::profile::release_picture(&self, &self.hub, id, uploader).await;
             }
         }
     }

@@ -13,11 +13,8 @@ use super::{
     sending,
     status::Failure,
 };
-use hongyan_core::{model::Kind, read::Attribute};
-use hongyan_edge::{
-    protocol::{ClientRequest, Response},
-    requests::rooms::MAX_ATTRIBUTES,
-};
+use hongyan_core::{attributes::MAX_ATTRIBUTES, model::Kind, read::Attribute};
+use hongyan_edge::protocol::{ClientRequest, Response};
 
 // Flags of `Entry::status`.
 const AUTO_DELETE: i32 = 1;

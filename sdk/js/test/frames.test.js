@@ -28,7 +28,7 @@ const sdk = read(
   ),
 );
 const encoder = server('json/encode', 'json/entries', 'json/responses', 'json/amendments');
-const decoded = all(server('json/requests', 'contacts'), /"(\w+)"(?= =>| \| ")/g);
+const decoded = all(server('requests', 'contacts'), /"(\w+)"(?= =>| \| ")/g);
 const encoded = all(encoder, /Object::frame\(out, "(\w+)"/g);
 
 /** The names in the first column of the manual's tables that match. */

@@ -93,7 +93,7 @@ export async function discover(stage) {
   const { paths } = await (await fetch(`${stage.node.url}/docs/openapi.json`)).json();
   const found = {
     frame: literals(/^ *(\| )?"\w+".*$/gm, 'edge/src/protocol/contacts.rs').concat(
-      literals(/("\w+"\s*\|\s*)*"\w+"\s*(=>|if )/g, 'edge/src/protocol/json/requests.rs'),
+      literals(/("\w+"\s*\|\s*)*"\w+"\s*(=>|if )/g, 'edge/src/protocol/requests.rs'),
     ),
     topic: literals(
       /("\w+"\s*\|\s*)*"\w+"\s*(=>|if )|call\.topic( ==|,) ".*/g,

@@ -7,7 +7,9 @@ pub mod errors;
 mod fields;
 pub mod json;
 pub mod polling;
+mod requests;
 mod server;
+mod values;
 
 pub use server::{Node, Response, ServerFrame, Welcome};
 

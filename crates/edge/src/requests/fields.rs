@@ -1,6 +1,5 @@
 //! Checks the fields of requests against the limits of the protocol.
 
-use super::groups;
 use crate::{
     protocol::{
         NewMessage,
@@ -23,6 +22,9 @@ pub(super) const MAX_PUSH: usize = 4_096;
 pub(super) const MAX_MEMBERS: usize = 1_000;
 /// Longest text to search for, in bytes.
 pub(super) const MAX_SEARCH: usize = 64;
+/// Soft limit for the size of a page, in bytes: the page ends with the message that exceeds it.
+/// `limits.outbox` can lower it.
+pub(crate) const PAGE_BYTES: usize = 256 << 10;
 
 /// Checks a client's message, and converts it for the state machine.
 pub(super) fn outgoing(session: &Session, message: NewMessage) -> Result<Outgoing, ClientError> {
@@ -125,23 +127,6 @@ pub(super) fn listed(conversation: Conversation) -> Result<Conversation, ClientE
         }
         conversation => Ok(conversation),
     }
-}
-
-/// Checks that a conversation is a group or a discussion.
-pub(super) fn group_or_discussion(conversation: Conversation) -> Result<Conversation, ClientError> {
-    if !conversation.kind.has_stored_members() {
-        return Err(ClientError::field("kind", "must be 2 or 3"));
-    }
-    Ok(conversation)
-}
-
-/// Checks the name of a group.
-pub(super) fn group_name(name: Arc<str>) -> Result<Arc<str>, ClientError> {
-    if name.trim().is_empty() || name.len() > groups::MAX_NAME || name.chars().any(char::is_control) {
-        let why = format_args!("must be 1 to {} bytes without control characters", groups::MAX_NAME);
-        return Err(ClientError::field("name", why));
-    }
-    Ok(name)
 }
 
 /// Checks a list of user ids.

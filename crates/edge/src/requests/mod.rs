@@ -1,36 +1,32 @@
 //! Processes the frames of clients.
 //!
 //! A frame is first charged to its user's rate limit (`cost`). A request needs its `rights`, and is then
-//! checked and converted (`convert`). A message, like some other requests, becomes an input of the state
+//! checked and converted (`topics`). A message, like some other requests, becomes an input of the state
 //! machine, which the transport passes to the hub. A request that needs the store is answered by a task
 //! (`tasks`).
 //!
 //! Invariant: the inputs that [`process`] returns have the order of their frames.
 
-mod amending;
 mod calls;
 pub(crate) mod checks;
 pub(crate) mod contacts;
-mod convert;
+mod conversations;
 mod cost;
 mod fields;
 mod groups;
+mod messages;
 mod moderation;
-mod permission;
-pub(crate) mod profile;
 mod push;
-pub(crate) mod reads;
-mod reports;
 mod rights;
 pub mod rooms;
-mod search;
-mod settings;
 mod strangers;
 mod tasks;
 pub mod texts;
+mod topics;
+pub(crate) mod users;
 
-pub use groups::readers_of;
-pub use reads::history_page;
+pub use conversations::reads::history_page;
+pub use groups::readers::readers_of;
 
 use super::{
     protocol::{
@@ -132,7 +128,7 @@ fn process_frame(session: &Arc<Session>, frame: Decoded, allowed: Result<(), Cli
             }
         }
 
-        (ClientFrame::Request(r, request), Ok(())) => match convert::check(session, r, request) {
+        (ClientFrame::Request(r, request), Ok(())) => match topics::check(session, r, request) {
             Ok(Some(request)) => return Some(session.input(r, request)),
             Ok(None) => {}
             Err(error) => session.refuse(r, &error),

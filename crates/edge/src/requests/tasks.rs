@@ -60,3 +60,13 @@ fn spawn(
     });
     Ok(None)
 }
+
+/// Passes a request to the state machine, which answers it.
+pub(crate) async fn submit(
+    session: &Session,
+    r: u64,
+    request: Request,
+) -> Result<Option<Response>, ClientError> {
+    session.hub.submit(vec![session.input(r, request)]).await.map_err(|why| ClientError::from(&why))?;
+    Ok(None)
+}

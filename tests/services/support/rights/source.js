@@ -21,7 +21,7 @@ function matches(text, pattern) {
 const arms = (text) => matches(text, /"(\w+)"(?= =>| \| ")/g);
 
 export function frameTypes() {
-  return arms(read('crates/edge/src/protocol/json/requests.rs', 'crates/edge/src/protocol/contacts.rs'));
+  return arms(read('crates/edge/src/protocol/requests.rs', 'crates/edge/src/protocol/contacts.rs'));
 }
 
 export function vendorTopics() {

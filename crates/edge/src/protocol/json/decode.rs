@@ -4,11 +4,12 @@
 //! not affect the others. If the frames cannot be told apart or a type cannot be read, the whole message
 //! fails.
 
-use super::{VERSION, requests};
+use super::VERSION;
 use crate::protocol::{
     Decoded, Hello, InvalidFrame,
     errors::{ClientError, Code},
     fields::{Fields, MAX_ERROR},
+    requests,
 };
 use bytes::Bytes;
 use hongyan_core::{

@@ -8,8 +8,6 @@ mod decode;
 mod encode;
 mod entries;
 mod object;
-mod place;
-mod requests;
 mod responses;
 mod single;
 

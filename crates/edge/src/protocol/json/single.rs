@@ -1,10 +1,11 @@
 //! Decodes single requests (`docs/requests.md`), and says which requests need a session instead.
 
-use super::{decode::split, requests};
+use super::decode::split;
 use crate::protocol::{
     ClientFrame, ClientRequest, InvalidFrame, PushRequest, SingleRequest,
     errors::{ClientError, Code},
     fields::Fields,
+    requests,
 };
 use hongyan_core::model::{DeviceId, check_id};
 use hongyan_interfaces::push::Removal;

@@ -10,7 +10,7 @@ use crate::{
         contacts::GroupEdit,
         errors::{ClientError, Code},
     },
-    requests::{profile, reads::PAGE_BYTES, strangers},
+    requests::{fields::PAGE_BYTES, strangers, users::profile},
     session::Session,
 };
 use hongyan_core::{

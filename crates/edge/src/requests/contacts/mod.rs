@@ -4,15 +4,18 @@
 //! A *card* is what one user sees of another. Each change is made in a [`Plan`], which checks the rules and
 //! collects the writes.
 
+mod asker;
 pub(crate) mod directory;
 pub(super) mod hosted;
 mod people;
 mod pinyin;
 mod requests;
 
+pub(super) use asker::Asker;
+
 use super::{
     cost::{ITEM_OVERHEAD_BYTES, MAX_NAME_MATCHES},
-    fields::{self, PageSizes, page_size},
+    fields::{PageSizes, page_size},
 };
 use crate::{
     protocol::{
@@ -20,23 +23,19 @@ use crate::{
         contacts::ContactRequest,
         errors::{ClientError, Code},
     },
-    session::{Session, rate::Cost},
+    session::rate::Cost,
 };
 use hongyan_core::{
     contacts::{
-        Plan, Rules,
+        Plan,
         groups::Keep,
         paging::{Page, Wanted},
     },
     log::GroupKey,
-    model::{Kind, MessageId, UserKey},
-    read::View,
-    replica::Refused,
+    model::{MessageId, UserKey},
     store::ScanOrder,
 };
-use hongyan_hub::Author;
 use serde_json::{Value, json};
-use std::sync::Arc;
 
 /// Maximum number of users in a request.
 const MAX_USERS: usize = 100;
@@ -49,91 +48,6 @@ const REMARKS_PAGE: PageSizes = PageSizes { default: 1_000, max: 1_000 };
 const REQUESTS_PAGE: PageSizes = PageSizes { default: 50, max: 100 };
 
 type Result<T = Value, E = ClientError> = std::result::Result<T, E>;
-
-/// A session that makes a request, with the rules of its app.
-pub(super) struct Asker {
-    session: Arc<Session>,
-    rules: Arc<Rules>,
-}
-
-impl Asker {
-    /// `None` if the session's app has not turned on contacts.
-    pub(super) fn new(session: &Arc<Session>) -> Option<Self> {
-        Some(Self {
-            rules: Arc::new(session.edge.contact_rules(session.client.user.app())?),
-            session: session.clone(),
-        })
-    }
-
-    fn me(&self) -> &UserKey {
-        &self.session.client.user
-    }
-
-    fn user(&self, field: &str, id: &str) -> Result<UserKey> {
-        self.me().sibling(id).map_err(|bad| ClientError::field(field, bad))
-    }
-
-    fn users(&self, ids: &[Arc<str>]) -> Result<Vec<UserKey>> {
-        let mut users = fields::users(&self.session, "users", ids, MAX_USERS)?;
-        users.sort_unstable();
-        users.dedup();
-        Ok(users)
-    }
-
-    fn group(&self, target: &str) -> Result<GroupKey> {
-        Ok(GroupKey::new(Kind::Group, self.user("target", target)?))
-    }
-
-    /// Runs a read, which gets the session's user and the rules.
-    async fn read<T: Send + 'static>(
-        &self,
-        read: impl FnOnce(View<'_>, &UserKey, &Rules) -> Result<T, Refused> + Send + 'static,
-    ) -> Result<T> {
-        let me = self.me().clone();
-        let rules = self.rules.clone();
-        let read = self.session.hub.read(move |view| Ok(read(view, &me, &rules)));
-        read.await?.map_err(|why| (&why).into())
-    }
-
-    /// Makes a change as the session's user. `concerned` are the other users and the groups that it changes.
-    async fn change<T: Send + 'static>(
-        &self,
-        concerned: Vec<UserKey>,
-        change: impl FnOnce(&mut Plan<'_>, &UserKey) -> Result<T, Refused> + Send + 'static,
-    ) -> Result<T> {
-        let me = self.me().clone();
-        let author = Author {
-            app: me.app().into(),
-            user: Some(me.clone()),
-            rules: self.rules.clone(),
-            is_silent: false,
-        };
-        let changed = self.session.hub.change_contacts(&author, concerned, move |plan| change(plan, &me));
-        changed.await.map_err(|why| (&why).into())
-    }
-
-    /// Like [`Self::change_in`], but drops the result, and returns a response without fields.
-    async fn change_group<T: Send + 'static>(
-        &self,
-        target: &str,
-        change: impl FnOnce(&mut Plan<'_>, &GroupKey, &UserKey) -> Result<T, Refused> + Send + 'static,
-    ) -> Result {
-        self.change_in(target, change).await?;
-        Ok(json!({}))
-    }
-
-    /// Changes the group with the id `target`. Waits first while another change by this user would delay the
-    /// webhook events of the other members.
-    pub(super) async fn change_in<T: Send + 'static>(
-        &self,
-        target: &str,
-        change: impl FnOnce(&mut Plan<'_>, &GroupKey, &UserKey) -> Result<T, Refused> + Send + 'static,
-    ) -> Result<T> {
-        let group = self.group(target)?;
-        self.session.edge.features.webhooks.wait_for_turn(self.me(), &group).await;
-        self.change(vec![group.key.clone()], move |plan, me| change(plan, &group, me)).await
-    }
-}
 
 /// Checks the fields that select a page of a list.
 fn wanted(after: Option<&str>, limit: Option<u64>, sizes: PageSizes) -> Result<Wanted> {

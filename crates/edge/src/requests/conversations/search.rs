@@ -1,11 +1,11 @@
 //! The request `search`, which finds messages that the user can read.
 
-use super::reads::{PAGE_BYTES, not_member};
 use crate::{
     protocol::{
         Response,
         errors::{ClientError, Code},
     },
+    requests::{fields::PAGE_BYTES, groups::not_member, rooms},
     session::Session,
 };
 use hongyan_core::model::check_id;
@@ -48,7 +48,7 @@ pub(crate) async fn answer(
     }
     check(&*search, &request)?;
     if let Some(conversation) = &request.conversation {
-        super::rooms::check_readable(&session, conversation).await?;
+        rooms::check_readable(&session, conversation).await?;
     }
 
     let user = session.client.user.clone();

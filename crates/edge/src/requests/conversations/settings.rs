@@ -45,7 +45,7 @@ fn key(
 
 /// Changes which messages of a conversation notify the user, and whether it is pinned. `None` changes
 /// nothing.
-pub(super) async fn set(
+pub(crate) async fn set(
     session: Arc<Session>,
     conversation: Conversation,
     level: Option<Level>,
@@ -76,7 +76,7 @@ pub(super) async fn set(
 }
 
 /// Marks a conversation as unread. The state machine ends the mark with the user's next read mark.
-pub(super) async fn mark_unread(session: Arc<Session>, conversation: Conversation) -> Result {
+pub(crate) async fn mark_unread(session: Arc<Session>, conversation: Conversation) -> Result {
     let user = session.client.user.clone();
     let hub = &session.hub;
     let known = hub.read(move |view| read::settings(view, &user)).await?;

@@ -5,18 +5,26 @@
 //! on to the state machine. `r` is the number that the client has given to its request.
 
 use super::{
-    amending, calls, contacts,
+    calls, contacts,
+    conversations::{permission, reads, settings},
     fields::{
-        MAX_MEMBERS, MAX_PUSH, MAX_SEARCH, PageSizes, group_name, group_or_discussion, listed, outgoing,
-        page_size, page_size_or_zero, supported, users,
+        MAX_MEMBERS, MAX_PUSH, MAX_SEARCH, PageSizes, listed, outgoing, page_size, page_size_or_zero,
+        supported, users,
     },
-    groups, moderation, permission, profile, push,
-    reads::{self, Blocking},
-    reports,
-    rooms::{self, SetAttribute},
-    search, settings,
-    tasks::{Converted, read, start},
+    groups::{discussions, group_name, group_or_discussion, joining, lists, readers},
+    messages::amending,
+    moderation::{self, reports},
+    push,
+    rooms::{
+        self,
+        attributes::{self, SetAttribute},
+    },
+    tasks::{Converted, read, start, submit},
     texts,
+    users::{
+        others::{self, Blocking},
+        profile,
+    },
 };
 use crate::{
     protocol::{ClientRequest, Response, errors::ClientError},
@@ -56,7 +64,7 @@ pub(super) fn check(session: &Arc<Session>, r: u64, mut request: ClientRequest) 
     start(session, r, async move {
         texts::ask_back_end(&sender, &mut request).await?;
         match convert(&sender, r, request)? {
-            Some(request) => amending::submit(&sender, r, request).await,
+            Some(request) => submit(&sender, r, request).await,
             None => Ok(None),
         }
     })
@@ -142,26 +150,28 @@ fn convert(session: &Arc<Session>, r: u64, request: ClientRequest) -> Converted 
         // Users.
         ClientRequest::Watch(ids) => watch(session, r, &ids),
         ClientRequest::Block(other) => {
-            read(session, r, reads::set_blocked(session.clone(), other, Blocking::Block))
+            read(session, r, others::set_blocked(session.clone(), other, Blocking::Block))
         }
         ClientRequest::Unblock(other) => {
-            read(session, r, reads::set_blocked(session.clone(), other, Blocking::Unblock))
+            read(session, r, others::set_blocked(session.clone(), other, Blocking::Unblock))
         }
-        ClientRequest::Blocks => read(session, r, reads::blocks(session.clone())),
-        ClientRequest::IsBlocked(other) => read(session, r, reads::is_blocked(session.clone(), other)),
+        ClientRequest::Blocks => read(session, r, others::blocks(session.clone())),
+        ClientRequest::IsBlocked(other) => read(session, r, others::is_blocked(session.clone(), other)),
         ClientRequest::Push(request) => read(session, r, push::answer(session.clone(), request)),
         ClientRequest::Profile => read(session, r, profile::get(session.clone())),
         ClientRequest::SetProfile(name, portrait) => {
             read(session, r, profile::set(session.clone(), name, portrait))
         }
-        ClientRequest::Users { ids, new_chat } => {
-            read(session, r, reads::users(session.clone(), users(session, "ids", &ids, MAX_USERS)?, new_chat))
-        }
+        ClientRequest::Users { ids, new_chat } => read(
+            session,
+            r,
+            others::users(session.clone(), users(session, "ids", &ids, MAX_USERS)?, new_chat),
+        ),
         ClientRequest::Find(text, from, limit) => {
             if text.trim().is_empty() || text.len() > MAX_SEARCH {
                 return Err(ClientError::field("text", format_args!("must be 1 to {MAX_SEARCH} bytes")));
             }
-            read(session, r, groups::find(session.clone(), text, from, page_size(limit, FOUND_USERS_PAGE)?))
+            read(session, r, others::find(session.clone(), text, from, page_size(limit, FOUND_USERS_PAGE)?))
         }
         ClientRequest::Contacts(request) => {
             let asker = contacts::Asker::new(session).ok_or_else(contacts::off)?;
@@ -172,30 +182,30 @@ fn convert(session: &Arc<Session>, r: u64, request: ClientRequest) -> Converted 
         ClientRequest::Groups { after, limit } => {
             let is_paged = limit.is_some() || after.is_some();
             let limit = if is_paged { Some(page_size(limit, GROUPS_PAGE)?) } else { None };
-            read(session, r, groups::groups(session.clone(), after, limit))
+            read(session, r, lists::groups(session.clone(), after, limit))
         }
         ClientRequest::Members { group, after, limit } => {
             let group = supported(group)?;
             let limit = page_size(limit, MEMBERS_PAGE)?;
-            read(session, r, groups::members(session.clone(), group, after, limit))
+            read(session, r, lists::members(session.clone(), group, after, limit))
         }
         ClientRequest::CreateGroup { cid, name, users: ids } => {
             let name = group_name(name)?;
             let users = users(session, "users", &ids, MAX_MEMBERS)?;
-            read(session, r, groups::create(session.clone(), cid, name, users))
+            read(session, r, discussions::create(session.clone(), cid, name, users))
         }
         ClientRequest::AddMembers { group, users, name } => add_members(session, r, group, &users, name),
         ClientRequest::RemoveMembers(group, ids) => {
             let change = Change::Remove(users(session, "users", &ids, MAX_MEMBERS)?);
-            read(session, r, groups::change(session.clone(), group_or_discussion(group)?, vec![change]))
+            read(session, r, discussions::change(session.clone(), group_or_discussion(group)?, vec![change]))
         }
         ClientRequest::SetGroup { group, name, open } => {
             let name = name.map(group_name).transpose()?.map(Change::Rename);
             let changes = name.into_iter().chain(open.map(Change::Open)).collect();
-            read(session, r, groups::change(session.clone(), group_or_discussion(group)?, changes))
+            read(session, r, discussions::change(session.clone(), group_or_discussion(group)?, changes))
         }
         ClientRequest::Readers(group, id) => {
-            read(session, r, groups::readers(session.clone(), group_or_discussion(group)?, id))
+            read(session, r, readers::readers(session.clone(), group_or_discussion(group)?, id))
         }
 
         // Chatrooms.
@@ -210,7 +220,7 @@ fn convert(session: &Arc<Session>, r: u64, request: ClientRequest) -> Converted 
         }
         ClientRequest::SetAttribute { room, key, value, force, auto_delete } => {
             let change = SetAttribute { key, value, force, auto_delete };
-            read(session, r, rooms::set(session.clone(), room, change))
+            read(session, r, attributes::set(session.clone(), room, change))
         }
 
         // Moderation.
@@ -233,7 +243,7 @@ async fn mark_all_read(
     mark: impl FnOnce(Vector) -> Request,
 ) -> Result<Option<Response>, ClientError> {
     let all = session.hub.read(|view| Ok(Vector::clone(&view.end.vector))).await?;
-    amending::submit(&session, r, mark(all)).await
+    submit(&session, r, mark(all)).await
 }
 
 fn recall(
@@ -288,7 +298,7 @@ fn watch(session: &Arc<Session>, r: u64, ids: &[Arc<str>]) -> Converted {
 
     let mut watches = session.watches.lock();
     *watches += 1;
-    start(session, r, reads::watch(session.clone(), r, *watches, users))
+    start(session, r, others::watch(session.clone(), r, *watches, users))
 }
 
 fn add_members(
@@ -303,8 +313,8 @@ fn add_members(
 
     if group.kind == Kind::Group {
         let name = name.map(group_name).transpose()?;
-        read(session, r, groups::join(session.clone(), group, users, name))
+        read(session, r, joining::join(session.clone(), group, users, name))
     } else {
-        read(session, r, groups::change(session.clone(), group, vec![Change::Add(users)]))
+        read(session, r, discussions::change(session.clone(), group, vec![Change::Add(users)]))
     }
 }

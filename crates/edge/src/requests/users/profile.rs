@@ -102,7 +102,7 @@ fn checked_name(name: &str) -> Result<Arc<str>, ClientError> {
 }
 
 /// Checks an uploaded picture, and exempts it from `files.retention`. Returns its link.
-pub(super) async fn keep_picture(session: &Session, link: &str) -> Result<Arc<str>, ClientError> {
+pub(crate) async fn keep_picture(session: &Session, link: &str) -> Result<Arc<str>, ClientError> {
     let user = &session.client.user;
     let files = &session.edge.features.files;
     let foreign = || ClientError::field("portrait", "must be the link to a file that this user has uploaded");

@@ -3,9 +3,9 @@
 //! A [`Restriction`] is a reason why the user cannot write, with the time at which it ends.
 //! [`Timestamp::MAX`] means that it has no end.
 
-use super::{cost::ITEM_OVERHEAD_BYTES, rooms, strangers};
 use crate::{
     protocol::{Response, errors::ClientError},
+    requests::{cost::ITEM_OVERHEAD_BYTES, rooms, strangers},
     session::Session,
 };
 use hongyan_core::{
@@ -19,7 +19,7 @@ use std::sync::Arc;
 
 type Result<T> = std::result::Result<T, ClientError>;
 
-pub(super) async fn answer(session: Arc<Session>, conversation: Conversation) -> Result<Response> {
+pub(crate) async fn answer(session: Arc<Session>, conversation: Conversation) -> Result<Response> {
     let Conversation { kind, target } = &conversation;
     let id = session.client.user.sibling(target).map_err(|bad| ClientError::field("target", bad))?;
 

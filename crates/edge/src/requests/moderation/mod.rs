@@ -3,7 +3,9 @@
 //! In a chatroom, the scope of a token makes a user a moderator. In a hosted group, the user's role does. The
 //! requests use the same actions of the hub as the server API.
 
-use super::{contacts::Asker, reads::PAGE_BYTES, rooms};
+pub(super) mod reports;
+
+use super::{contacts::Asker, fields::PAGE_BYTES, rooms};
 use crate::{
     protocol::{
         Moderation, Response,

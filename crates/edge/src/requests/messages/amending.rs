@@ -3,12 +3,12 @@
 //! The asynchronous functions run as the task of the request with the number `r`. They return no response,
 //! because they pass the request to the state machine, which answers it.
 
-use super::{checks, strangers, texts};
 use crate::{
     protocol::{
         Response,
         errors::{ClientError, Code},
     },
+    requests::{checks, strangers, tasks::submit, texts},
     session::{Session, registration::Occasion},
 };
 use hongyan_core::{
@@ -120,16 +120,6 @@ pub(crate) async fn submit_as_new_user(
 ) -> Result<Option<Response>, ClientError> {
     session.register_user(Occasion::Write).await.map_err(|why| ClientError::from(&why))?;
     submit(&session, r, request).await
-}
-
-/// Passes a request to the state machine, which answers it.
-pub(crate) async fn submit(
-    session: &Session,
-    r: u64,
-    request: Request,
-) -> Result<Option<Response>, ClientError> {
-    session.hub.submit(vec![session.input(r, request)]).await.map_err(|why| ClientError::from(&why))?;
-    Ok(None)
 }
 
 /// Applies the sensitive words to the whole text so far, because a word can span pieces.

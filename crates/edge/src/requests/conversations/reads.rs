@@ -1,109 +1,22 @@
-//! Requests that are answered from the store: blocked users, presence, histories, the list of conversations,
-//! and the names of users.
+//! Reads histories and the list of conversations.
 
-use super::{rooms, strangers};
 use crate::{
-    protocol::{
-        Response,
-        errors::{ClientError, Code},
-    },
+    protocol::{Response, errors::ClientError},
+    requests::{fields::PAGE_BYTES, groups::not_member, rooms},
     session::{Session, kept::KeptOrder},
 };
 use hongyan_core::{
-    log::FactKey,
     model::{Conversation, MessageId, Timestamp, UserKey},
-    read::{self, Direction, HistoryPage, ListRequest, Order, View, acquaintances::Tie},
-    replica::{Answer, Request},
+    read::{self, Direction, HistoryPage, ListRequest, Order, View},
     store::StoreError,
 };
 use std::{sync::Arc, time::Duration};
 use tokio_util::task::AbortOnDropHandle;
 
-/// Maximum number of users that a user can block.
-const MAX_BLOCKS: usize = 3_000;
-/// Soft limit for the size of a page, in bytes: the page ends with the message that exceeds it.
-/// `limits.outbox` can lower it.
-pub(crate) const PAGE_BYTES: usize = 256 << 10;
-/// When a client should repeat a request for which the hub's queue had no room.
-const BUSY_RETRY_MS: u64 = 200;
 /// How long a session keeps the order of its conversation list for the next page.
 const KEEP_ORDER: Duration = Duration::from_secs(10);
 
 type Result<T = Response, E = ClientError> = std::result::Result<T, E>;
-
-/// Whether a user is added to the list of blocked users, or removed from it.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Blocking {
-    Block,
-    Unblock,
-}
-
-pub(crate) async fn set_blocked(session: Arc<Session>, other: Arc<str>, blocking: Blocking) -> Result {
-    let known = blocked_users(&session, Some(&other)).await?;
-    if blocking == Blocking::Block && known.len() >= MAX_BLOCKS && !known.contains(&other) {
-        let why = format!("a user can block at most {MAX_BLOCKS} others");
-        return Err(ClientError::new(Code::NotAllowed, why));
-    }
-
-    let user = session.client.user.clone();
-    let other = user.sibling(&other).map_err(|bad| ClientError::field("user", bad))?;
-    match blocking {
-        Blocking::Block => session.hub.block(user, vec![other]).await?,
-        Blocking::Unblock => session.hub.unblock(user, vec![other]).await?,
-    }
-    Ok(Response::Answer(Answer::Done))
-}
-
-pub(crate) async fn blocks(session: Arc<Session>) -> Result {
-    Ok(Response::Blocks(blocked_users(&session, None).await?))
-}
-
-pub(crate) async fn is_blocked(session: Arc<Session>, other: Arc<str>) -> Result {
-    Ok(Response::IsBlocked(blocked_users(&session, Some(&other)).await?.contains(&other)))
-}
-
-/// The users whom the session's user has blocked. Checks first that `other` is a valid id.
-async fn blocked_users(session: &Session, other: Option<&str>) -> Result<Vec<Arc<str>>> {
-    if let Some(other) = other {
-        session.client.user.sibling(other).map_err(|bad| ClientError::field("user", bad))?;
-    }
-    let user = session.client.user.clone();
-    Ok(session.hub.read(move |view| read::blocks(view, &user)).await?)
-}
-
-/// Subscribes to the presence of users, except for those who have blocked the session's user or whom it may
-/// not look up. The state machine responds.
-///
-/// `turn` is the number of this request among the session's `watch` requests. If a newer one has arrived
-/// meanwhile, this one only reports who is online, and subscribes to nothing.
-pub(crate) async fn watch(
-    session: Arc<Session>,
-    r: u64,
-    turn: u32,
-    users: Vec<UserKey>,
-) -> Result<Option<Response>> {
-    let users = strangers::known(&session, users, Tie::Presence).await?;
-    let user = session.client.user.clone();
-    let visible = session.hub.read(move |view| {
-        let mut visible = Vec::with_capacity(users.len());
-        for other in users {
-            let block = view.store.fact(&FactKey::Blocked(other.clone(), user.id().into()))?;
-            if block.is_none_or(|block| block.value.is_none()) {
-                visible.push(other);
-            }
-        }
-        Ok(visible)
-    });
-    let visible = visible.await?;
-
-    // The lock is held until the request is queued, so that a newer subscription cannot get ahead of it.
-    let newest = session.watches.lock();
-    let request = if *newest == turn { Request::Watch(visible) } else { Request::Online(visible) };
-    if session.edge.hub.submit_now(vec![session.input(r, request)]) {
-        return Ok(None);
-    }
-    Err(ClientError::new(Code::Busy, "the server is busy").retry_after(BUSY_RETRY_MS))
-}
 
 pub(crate) async fn history(
     session: Arc<Session>,
@@ -168,10 +81,6 @@ pub(crate) async fn imported(session: Arc<Session>, conversation: Conversation, 
     page.await?.map(Response::History).ok_or_else(not_member)
 }
 
-pub(crate) fn not_member() -> ClientError {
-    ClientError::new(Code::NotMember, "the user is not a member of the group")
-}
-
 /// A page of the list of conversations. The session keeps the sorted rest for a while, so that the next page
 /// need not sort again.
 pub(crate) async fn conversations(
@@ -227,28 +136,4 @@ pub(crate) async fn unread(session: Arc<Session>, with_muted: bool) -> Result {
     let user = session.client.user.clone();
     let count = if with_muted { read::all_unread } else { read::unmuted_unread };
     Ok(Response::Unread(session.hub.read(move |view| count(view, &user)).await?))
-}
-
-/// The names of those users whom the session may look up. With `new_chat`, strangers are included, up to a
-/// daily limit.
-pub(crate) async fn users(session: Arc<Session>, wanted: Vec<UserKey>, new_chat: bool) -> Result {
-    let mut allowed = strangers::known(&session, wanted.clone(), Tie::Name).await?;
-    if new_chat {
-        let others = wanted.iter().filter(|user| !allowed.contains(user)).cloned().collect();
-        allowed.extend(strangers::introduce(&session, others).await?);
-    }
-    // In the order of the request.
-    let users: Vec<_> = wanted.into_iter().filter(|user| allowed.contains(user)).collect();
-
-    let profiles = session.hub.read(move |view| {
-        let mut profiles = Vec::with_capacity(users.len());
-        for user in users {
-            let profile = read::profile(view, &user)?;
-            profiles.push((user, profile));
-        }
-        Ok(profiles)
-    });
-    let mut profiles = profiles.await?;
-    profiles.retain(|(_, profile)| profile.registered.is_some());
-    Ok(Response::Users(profiles))
 }

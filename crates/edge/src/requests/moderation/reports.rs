@@ -1,12 +1,13 @@
 //! Takes the reports of users, about messages and about people. They go to the operators and the back end of
 //! the app. A report is a complaint, and *filing* it checks it and prepares what has to be stored.
 
-use super::{moderation::readable_message, rooms};
+use super::readable_message;
 use crate::{
     protocol::{
         Response,
         errors::{ClientError, Code},
     },
+    requests::rooms,
     session::{Session, registration::Occasion},
 };
 use hongyan_config::webhooks;
@@ -20,7 +21,7 @@ use std::sync::Arc;
 
 type Result<T = Response> = std::result::Result<T, ClientError>;
 
-pub(super) async fn of_message(
+pub(crate) async fn of_message(
     session: Arc<Session>,
     conversation: Conversation,
     id: MessageId,
@@ -36,7 +37,7 @@ pub(super) async fn of_message(
     store(&session, filed, |webhooks| !webhooks.reports.is_empty()).await
 }
 
-pub(super) async fn of_person(session: Arc<Session>, id: Arc<str>, reason: Arc<str>) -> Result {
+pub(crate) async fn of_person(session: Arc<Session>, id: Arc<str>, reason: Arc<str>) -> Result {
     check(&session, &reason)?;
     let user = session.client.user.clone();
     let now = session.hub.now();

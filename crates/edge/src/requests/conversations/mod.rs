@@ -1,0 +1,6 @@
+//! Requests about conversations.
+
+pub(super) mod permission;
+pub(super) mod reads;
+pub(super) mod search;
+pub(super) mod settings;

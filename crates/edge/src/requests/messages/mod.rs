@@ -1,0 +1,3 @@
+//! Requests that send or change messages.
+
+pub(super) mod amending;

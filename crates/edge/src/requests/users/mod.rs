@@ -1,0 +1,4 @@
+//! Requests about users.
+
+pub(super) mod others;
+pub(crate) mod profile;
