@@ -19,7 +19,7 @@ use hongyan_core::{
 use hongyan_edge::{
     peers::frame,
     protocol::{
-        ClientFrame, ClientRequest,
+        ClientFrame, ClientRequest, MessageRequest,
         json::{MAX_FRAMES, decode_frames, decode_hello},
     },
 };
@@ -75,7 +75,7 @@ pub fn frames(data: &[u8]) {
         Err(_) => {}
     }
     for frame in decoded.into_iter().flatten().flatten() {
-        if let ClientFrame::Request(_, ClientRequest::Send(message)) = frame {
+        if let ClientFrame::Request(_, ClientRequest::Messages(MessageRequest::Send(message))) = frame {
             assert!(serde_json::from_slice::<&RawValue>(message.content.json()).is_ok());
             let _ = message.content.text();
         }

@@ -15,7 +15,10 @@ use hongyan_core::{
     log::{Amend, Keys},
     model::{Conversation, Kind, MessageId, Timestamp},
 };
-use hongyan_edge::{protocol::ClientRequest, requests::texts};
+use hongyan_edge::{
+    protocol::{ClientRequest, MessageRequest},
+    requests::texts,
+};
 use serde::Deserialize;
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -76,7 +79,7 @@ pub async fn amend(
     change: Amend,
 ) -> Result<(), Failure> {
     let kind = conversation.kind;
-    let amended = link.call(ClientRequest::Amend(conversation, id, change)).await;
+    let amended = link.call(ClientRequest::Messages(MessageRequest::Amend(conversation, id, change))).await;
     amended.map(drop).map_err(|error| Failure::of_amendment(&error, kind))
 }
 

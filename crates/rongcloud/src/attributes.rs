@@ -14,7 +14,7 @@ use super::{
     status::Failure,
 };
 use hongyan_core::{attributes::MAX_ATTRIBUTES, model::Kind, read::Attribute};
-use hongyan_edge::protocol::{ClientRequest, Response};
+use hongyan_edge::protocol::{ClientRequest, Response, RoomRequest};
 
 // Flags of `Entry::status`.
 const AUTO_DELETE: i32 = 1;
@@ -77,8 +77,7 @@ pub async fn pull(link: &Link, call: &Call) -> Reply {
     let attributes = match changed {
         Some(changed) => changed,
         None => {
-            let info =
-                ClientRequest::RoomInfo { room: call.target.as_str().into(), limit: Some(0), newest: false };
+            let info = RoomRequest::Info { room: call.target.as_str().into(), limit: Some(0), newest: false };
             let Response::RoomInfo { attributes, .. } = rooms::request(link, info).await? else {
                 return Err(Failure::INTERNAL);
             };
@@ -90,14 +89,14 @@ pub async fn pull(link: &Link, call: &Call) -> Reply {
 }
 
 async fn set(link: &Link, call: &Call, entry: &Entry) -> Result<(), Failure> {
-    let request = ClientRequest::SetAttribute {
+    let request = RoomRequest::SetAttribute {
         room: call.target.as_str().into(),
         key: entry.key.as_str().into(),
         value: call.topic.starts_with("set").then(|| entry.value.as_str().into()),
         force: entry.status & OVERWRITE != 0,
         auto_delete: entry.status & AUTO_DELETE != 0,
     };
-    link.call(request).await.map(drop).map_err(|error| Failure::of_attribute(&error))
+    link.call(ClientRequest::Rooms(request)).await.map(drop).map_err(|error| Failure::of_attribute(&error))
 }
 
 /// Sends the message that announces a change. The change stays if the user may not send it.

@@ -13,7 +13,7 @@ use hongyan_core::{
     model::{Conversation, Kind, MessageId},
     read::Direction,
 };
-use hongyan_edge::protocol::ClientRequest;
+use hongyan_edge::protocol::{ClientRequest, ConversationRequest};
 
 /// Most conversations or messages that a request names.
 pub const MAX_CHANGES: usize = 100;
@@ -57,10 +57,11 @@ pub async fn mark_read(
     newest: Option<MessageId>,
 ) -> Result<(), Failure> {
     let upto = covering_vector(link, &conversation, time).await?;
+    let kind = conversation.kind;
     write_mark(
         link,
-        conversation.kind,
-        ClientRequest::Read { conversation, upto: Some(upto), newest, removed: false },
+        kind,
+        ConversationRequest::Read { conversation, upto: Some(upto), newest, removed: false },
     )
     .await
 }
@@ -68,17 +69,19 @@ pub async fn mark_read(
 /// Marks all messages as read, and hides the conversation.
 async fn remove_from_list(link: &Link, conversation: Conversation) -> Result<(), Failure> {
     let upto = covering_vector(link, &conversation, i64::MAX).await?;
+    let kind = conversation.kind;
     write_mark(
         link,
-        conversation.kind,
-        ClientRequest::Read { conversation, upto: Some(upto), newest: None, removed: true },
+        kind,
+        ConversationRequest::Read { conversation, upto: Some(upto), newest: None, removed: true },
     )
     .await
 }
 
 /// Makes the request for a read mark in a conversation of this kind.
-async fn write_mark(link: &Link, kind: Kind, request: ClientRequest) -> Result<(), Failure> {
-    link.call(request).await.map(drop).map_err(|error| Failure::of(&error, kind))
+async fn write_mark(link: &Link, kind: Kind, request: ConversationRequest) -> Result<(), Failure> {
+    let written = link.call(ClientRequest::Conversations(request)).await;
+    written.map(drop).map_err(|error| Failure::of(&error, kind))
 }
 
 /// A version vector that covers the messages of a conversation up to `time`. Clients name a time, but read

@@ -17,7 +17,7 @@ use hongyan_core::{
     store::StoreError,
 };
 use hongyan_edge::{
-    protocol::{ClientRequest, Response},
+    protocol::{ClientRequest, ConversationRequest, Response},
     requests::{history_page, rooms::check_readable},
 };
 use std::sync::Arc;
@@ -55,8 +55,9 @@ pub async fn read(
         Direction::After(id) => (None, Some(id)),
     };
     let limit = Some(limit.clamp(1, MAX_COUNT) as u64);
-    let request = ClientRequest::History { conversation: conversation.clone(), before, after, limit };
-    match link.call(request).await.map_err(|error| Failure::of(&error, conversation.kind))? {
+    let request = ConversationRequest::History { conversation: conversation.clone(), before, after, limit };
+    let response = link.call(ClientRequest::Conversations(request)).await;
+    match response.map_err(|error| Failure::of(&error, conversation.kind))? {
         Response::History(page) => Ok(page),
         _ => Err(Failure::INTERNAL),
     }

@@ -21,7 +21,7 @@ use hongyan_core::{
     store::StoreError,
 };
 use hongyan_edge::{
-    protocol::{ClientRequest, Response},
+    protocol::{ClientRequest, ConversationRequest, Response},
     requests::history_page,
 };
 use std::{cmp::Reverse, collections::BTreeMap, sync::Arc};
@@ -123,8 +123,9 @@ async fn select(link: &Link, range: Range, filter: impl Fn(&Conversation) -> boo
         } else {
             CONVERSATIONS_PER_READ.min(count + 1)
         };
-        let request = ClientRequest::Conversations { before, limit: Some(limit as u64), preview: true };
-        let Response::Conversations(page) = link.call(request).await? else { return Err(Failure::INTERNAL) };
+        let request = ConversationRequest::List { before, limit: Some(limit as u64), preview: true };
+        let response = link.call(ClientRequest::Conversations(request)).await?;
+        let Response::Conversations(page) = response else { return Err(Failure::INTERNAL) };
         selected.extend(page.listed.into_iter().filter(is_wanted));
 
         reached = if is_forward { None } else { page.next.map(messages::time) };

@@ -23,7 +23,7 @@ use hongyan_core::{
     read::{self, Direction, Gap, View, restrictions},
     store::StoreError,
 };
-use hongyan_edge::protocol::{ClientRequest, Response};
+use hongyan_edge::protocol::{ClientRequest, Response, RoomRequest};
 use std::{collections::VecDeque, sync::Arc};
 
 /// Thirty days, in milliseconds. No message is accepted that late.
@@ -171,8 +171,8 @@ pub fn result(link: &Link) -> Vec<u8> {
 }
 
 /// Makes a request about a room.
-pub async fn request(link: &Link, request: ClientRequest) -> Result<Response, Failure> {
-    link.call(request).await.map_err(|error| Failure::of(&error, Kind::Chatroom))
+pub async fn request(link: &Link, request: RoomRequest) -> Result<Response, Failure> {
+    link.call(ClientRequest::Rooms(request)).await.map_err(|error| Failure::of(&error, Kind::Chatroom))
 }
 
 /// What happens if a client enters a room that does not exist.
@@ -188,7 +188,7 @@ pub async fn join(link: &Link, call: &Call, if_missing: IfMissing) -> Reply {
     // Messages can arrive before the response.
     let is_new = link.tap.lock().rooms.enter(&id, link.now());
     let create = if_missing == IfMissing::Create;
-    let entered = request(link, ClientRequest::EnterRoom { room: id.clone(), count: Some(0), create }).await;
+    let entered = request(link, RoomRequest::Enter { room: id.clone(), count: Some(0), create }).await;
     if entered.is_err() && is_new {
         link.tap.lock().rooms.remove(&id);
     }
@@ -214,7 +214,7 @@ fn mute_state(view: View<'_>, user: &UserKey, id: &str, now: Timestamp) -> Resul
 }
 
 pub async fn leave(link: &Link, call: &Call) -> Reply {
-    request(link, ClientRequest::LeaveRoom(call.target.as_str().into())).await?;
+    request(link, RoomRequest::Leave(call.target.as_str().into())).await?;
     link.tap.lock().rooms.remove(&call.target);
     Ok(result(link))
 }
@@ -258,7 +258,7 @@ pub async fn members(link: &Link, call: &Call) -> Reply {
     let MembersQuery { count, order } = link.dialect.decode(&call.payload)?;
     let room = call.target.as_str().into();
     let limit = Some(count.clamp(0, MAX_MEMBERS) as u64);
-    let info = request(link, ClientRequest::RoomInfo { room, limit, newest: order == NEWEST_FIRST }).await?;
+    let info = request(link, RoomRequest::Info { room, limit, newest: order == NEWEST_FIRST }).await?;
     let Response::RoomInfo { total, members, .. } = info else { return Err(Failure::INTERNAL) };
     let user_infos =
         members.iter().map(|(id, joined)| Member { time: joined.millis() as i64, id: id.to_string() });

@@ -24,7 +24,7 @@ use hongyan_core::{
     replica::Answer,
 };
 use hongyan_edge::{
-    protocol::{ClientRequest, NewMessage, Response},
+    protocol::{ClientRequest, MessageRequest, NewMessage, Response},
     requests,
 };
 use serde_json::Value;
@@ -209,7 +209,7 @@ pub async fn start(link: &Link, draft: Draft, random: u64) -> Result<Pending, Fa
     if !draft.is_status && draft.to.kind != Kind::Chatroom {
         remember_own(link, &draft, cid);
     }
-    Ok(link.start(ClientRequest::Send(native_message(draft, cid, content))).await)
+    Ok(link.start(ClientRequest::Messages(MessageRequest::Send(native_message(draft, cid, content)))).await)
 }
 
 /// Notes that the client already has its own message, so that a catch-up does not deliver it again. With the
@@ -282,8 +282,8 @@ async fn recall(link: &Link, up: &Up) -> Sent {
         delete: content["isDelete"] == true,
         keeps_last: up.option_bits & KEEPS_LAST != 0,
     };
-    let recalled = link.call(ClientRequest::MarkedRecall(conversation, message.cid, extra, marks)).await;
-    recalled.map_err(|error| Failure::of(&error, kind))?;
+    let recall = MessageRequest::Recall { conversation, cid: message.cid, extra, marks };
+    link.call(ClientRequest::Messages(recall)).await.map_err(|error| Failure::of(&error, kind))?;
     link.tap.lock().inbox.remember(item.concerned().conversation, messages::recall_id(id));
     Ok((messages::recall_id(id), link.now()))
 }

@@ -22,7 +22,7 @@ use hongyan_core::{
     read::View,
     store::StoreError,
 };
-use hongyan_edge::protocol::{ClientRequest, errors::ClientError};
+use hongyan_edge::protocol::{ClientRequest, ConversationRequest, errors::ClientError};
 use std::{
     collections::{BTreeMap, BTreeSet},
     sync::Arc,
@@ -232,7 +232,8 @@ pub async fn set(link: &Link, call: &Call) -> Reply {
                 _ => return Err(Failure::NOT_SUPPORTED),
             }
         }
-        link.call(ClientRequest::Setting { conversation, level, pinned }).await?;
+        link.call(ClientRequest::Conversations(ConversationRequest::Setting { conversation, level, pinned }))
+            .await?;
     }
     Ok(link.dialect.encode(&States { version: link.now(), state: Vec::new() }))
 }

@@ -1,9 +1,11 @@
-//! Which fields each type of frame has, and the request that they make.
+//! The requests of clients, grouped by topic, and the frames from which they are decoded.
 //!
 //! In every frame, `t` is its type, and `r` the number that the client has chosen for the request.
 
+#![expect(missing_docs, reason = "`docs/protocol.md` describes the fields")]
+
 use super::{
-    ClientFrame, ClientRequest, Moderation, PushRequest,
+    ClientFrame, NewMessage,
     contacts::ContactRequest,
     errors::{ClientError, Code},
     fields::{Fields, missing},
@@ -14,8 +16,14 @@ use super::{
 };
 use hongyan_core::{
     calls::{Invitation, Step},
-    log::Amend,
+    log::{Amend, RecallMarks, Vector},
+    model::{Conversation, MessageId, Timestamp},
     notification::Level,
+    read::FindFrom,
+};
+use hongyan_interfaces::{
+    push::{Registration, Removal},
+    search::SearchRequest,
 };
 use hongyan_support::text::shorten;
 use std::{collections::BTreeMap, sync::Arc};
@@ -24,6 +32,195 @@ use std::{collections::BTreeMap, sync::Arc};
 const MAX_QUOTED_TYPE: usize = 32;
 
 type Result<T> = std::result::Result<T, ClientError>;
+type Id = Arc<str>;
+type Text = Arc<str>;
+
+/// A request of a client, by its topic.
+#[derive(Clone, Debug, PartialEq)]
+pub enum ClientRequest {
+    Messages(MessageRequest),
+    Calls(CallRequest),
+    Conversations(ConversationRequest),
+    Users(UserRequest),
+    Push(PushRequest),
+    Groups(GroupRequest),
+    Rooms(RoomRequest),
+    Moderation(ModerationRequest),
+    Contacts(Box<ContactRequest>),
+}
+
+/// A request that sends or changes a message.
+#[derive(Clone, Debug, PartialEq)]
+pub enum MessageRequest {
+    /// Send a message.
+    Send(NewMessage),
+    /// Append text to a streamed message, or replace its `whole` text. `seq` counts the pieces from 1.
+    Piece { message: NewMessage, seq: u32, text: Text, whole: bool },
+    /// Recall one of the user's messages. `extra` is an explanation.
+    Recall { conversation: Conversation, cid: MessageId, extra: Text, marks: RecallMarks },
+    /// Change a message. Without an id, [`Amend::Clear`] applies to all messages so far.
+    Amend(Conversation, Option<MessageId>, Amend),
+}
+
+/// A request about a call.
+#[derive(Clone, Debug, PartialEq)]
+pub enum CallRequest {
+    /// Begin a call.
+    Dial(Invitation),
+    /// Take a step in the call whose record has this id.
+    Step(Conversation, MessageId, Step),
+}
+
+/// A request that reads conversations, or notes something about one for the user.
+#[derive(Clone, Debug, PartialEq)]
+pub enum ConversationRequest {
+    /// Mark the messages that `upto` covers as read, or without it, all that this node has. `removed` also
+    /// removes the conversation from the list.
+    Read { conversation: Conversation, upto: Option<Vector>, newest: Option<MessageId>, removed: bool },
+    /// A page of a history. `before` and `after` exclude each other.
+    History {
+        conversation: Conversation,
+        before: Option<MessageId>,
+        after: Option<MessageId>,
+        limit: Option<u64>,
+    },
+    /// A page of a history before or after a time. A message with exactly this time is not returned.
+    HistoryAt { conversation: Conversation, time: Timestamp, before: bool, limit: Option<u64> },
+    /// The imported message that had this id in the other service, as a page.
+    Imported(Conversation, Id),
+    /// A page of the conversation list. With `preview`, large contents are shortened.
+    List { before: Option<MessageId>, limit: Option<u64>, preview: bool },
+    /// One conversation, and whether a large content is shortened.
+    Get(Conversation, bool),
+    /// The number of unread messages, with or without those of `muted` conversations.
+    Unread { muted: bool },
+    /// Change which messages cause notifications, and whether the conversation is listed before others.
+    Setting { conversation: Conversation, level: Option<Level>, pinned: Option<bool> },
+    /// Make a conversation look unread until the user reads it again.
+    MarkUnread(Conversation),
+    /// What the user may do in a conversation now.
+    Permission(Conversation),
+    /// Find messages.
+    Search(Box<SearchRequest>),
+}
+
+/// A request about other users, or about the user's own name and picture.
+#[derive(Clone, Debug, PartialEq)]
+pub enum UserRequest {
+    /// Receive `Presence` for these users.
+    Watch(Vec<Id>),
+    /// Accept no private messages from this user.
+    Block(Id),
+    /// Accept private messages from this user again.
+    Unblock(Id),
+    /// List the blocked users.
+    Blocks,
+    /// Whether this user is blocked.
+    IsBlocked(Id),
+    /// Names and portraits. For a `new_chat` under a policy, strangers have names too, up to a daily limit.
+    Names { ids: Vec<Id>, new_chat: bool },
+    /// Find users by name.
+    Find(Text, FindFrom, Option<u64>),
+    /// The user's own name and picture.
+    Profile,
+    /// Change the user's name and picture, as far as they are given.
+    SetProfile(Option<Text>, Option<Text>),
+}
+
+/// A request about push notifications.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum PushRequest {
+    /// The public key for subscriptions of Web Push.
+    Key,
+    /// Register the device.
+    Register(Box<Registration>),
+    /// Remove registrations.
+    Unregister(Removal),
+}
+
+/// A request about groups or discussions.
+#[derive(Clone, Debug, PartialEq)]
+pub enum GroupRequest {
+    /// The groups of which the user is a member. Without `after` and `limit`: all.
+    List { after: Option<Conversation>, limit: Option<u64> },
+    /// A page of a group's members, in the order of their ids.
+    Members { group: Conversation, after: Id, limit: Option<u64> },
+    /// Create a discussion. A second request with the same `cid` returns the same one.
+    Create { cid: Option<MessageId>, name: Text, users: Vec<Id> },
+    /// Add members. A group without a name gets `name`.
+    Add { group: Conversation, users: Vec<Id>, name: Option<Text> },
+    /// Remove members.
+    Remove(Conversation, Vec<Id>),
+    /// Change a discussion. If it is `open`, all members can invite others.
+    Set { group: Conversation, name: Option<Text>, open: Option<bool> },
+    /// Who has read one of the user's messages.
+    Readers(Conversation, MessageId),
+}
+
+/// A request about a chatroom.
+#[derive(Clone, Debug, PartialEq)]
+pub enum RoomRequest {
+    /// Enter it, and read its `count` newest messages. With `create`, a missing room is created.
+    Enter { room: Id, count: Option<u64>, create: bool },
+    /// Leave it.
+    Leave(Id),
+    /// Its members and attributes. With `newest`, those who joined last come first.
+    Info { room: Id, limit: Option<u64>, newest: bool },
+    /// Set an attribute, or remove it if there is no `value`. `force` replaces the value of another user.
+    /// With `auto_delete`, it is removed when the user leaves.
+    SetAttribute { room: Id, key: Text, value: Option<Text>, force: bool, auto_delete: bool },
+}
+
+/// What a moderator does. A penalty has a number of seconds: without one it has no end, and 0 lifts it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Moderation {
+    /// Delete a message for all.
+    Delete(MessageId),
+    /// Remove a reaction from a message, for all users.
+    RemoveReaction(MessageId, Text),
+    /// Mute a user.
+    Mute(Id, Option<u64>),
+    /// Ban a user. With `deletes_messages`, the user's recent messages are deleted, too.
+    Ban { user: Id, seconds: Option<u64>, deletes_messages: bool },
+    /// List the muted and banned users after the one with this id.
+    Penalties(Id),
+    /// Set the seconds between two messages of a user.
+    SlowMode(u64),
+}
+
+/// A request of a moderator, or a report. The `reason` of a report can be empty.
+#[derive(Clone, Debug, PartialEq)]
+pub enum ModerationRequest {
+    /// Act as the moderator of a chatroom or hosted group.
+    Moderate(Conversation, Moderation),
+    /// Report a message.
+    Report { conversation: Conversation, id: MessageId, reason: Text },
+    /// Report a person.
+    ReportUser { user: Id, reason: Text },
+}
+
+impl ClientRequest {
+    /// Whether it changes or uses what only a lasting session has: a stream that is being written, a call, a
+    /// subscription to presence, or the stay in a chatroom. Such a request cannot be a single request.
+    pub(super) const fn needs_session(&self) -> bool {
+        use {MessageRequest as Message, UserRequest as User};
+        match self {
+            Self::Messages(Message::Piece { .. })
+            | Self::Calls(_)
+            | Self::Users(User::Watch(_))
+            | Self::Rooms(_) => true,
+
+            Self::Messages(Message::Send(_) | Message::Recall { .. } | Message::Amend(..))
+            | Self::Users(User::Block(_) | User::Unblock(_) | User::Blocks | User::IsBlocked(_))
+            | Self::Users(User::Names { .. } | User::Find(..) | User::Profile | User::SetProfile(..))
+            | Self::Conversations(_)
+            | Self::Push(_)
+            | Self::Groups(_)
+            | Self::Moderation(_)
+            | Self::Contacts(_) => false,
+        }
+    }
+}
 
 /// Decodes a frame after `hello`. `default_r` is the number of a request that has none.
 pub(super) fn decode(frame: &Fields<'_>, default_r: Option<u64>, max_content: usize) -> Result<ClientFrame> {
@@ -45,22 +242,24 @@ pub(super) fn decode(frame: &Fields<'_>, default_r: Option<u64>, max_content: us
 }
 
 fn request(t: &str, frame: &Fields<'_>, max_content: usize) -> Result<ClientRequest> {
+    use ClientRequest::{Calls, Contacts, Conversations, Groups, Messages, Push, Rooms, Users};
     let text = |name| frame.text(name).map(Arc::<str>::from);
 
     Ok(match t {
         // Messages, and what happens to them.
-        "send" => ClientRequest::Send(new_message(frame, max_content)?),
-        "read" | "remove" => ClientRequest::Read {
+        "send" => Messages(MessageRequest::Send(new_message(frame, max_content)?)),
+        "read" | "remove" => Conversations(ConversationRequest::Read {
             conversation: conversation(frame)?,
             upto: boundary(frame, "upto")?,
             newest: optional(frame, "id")?,
             removed: t == "remove",
-        },
-        "recall" => ClientRequest::Recall {
+        }),
+        "recall" => Messages(MessageRequest::Recall {
             conversation: conversation(frame)?,
             cid: required(frame, "cid")?,
             extra: text("extra")?,
-        },
+            marks: RecallMarks::default(),
+        }),
         "edit" => amend(frame, Amend::Edit(content(frame, max_content)?))?,
         "react" => amend(frame, Amend::Reaction(frame.get("emoji")?, frame.flag("on", true)?))?,
         "expand" => {
@@ -69,20 +268,20 @@ fn request(t: &str, frame: &Fields<'_>, max_content: usize) -> Result<ClientRequ
         }
         "hide" => amend(frame, Amend::Hide)?,
         "clear" => amend(frame, Amend::Clear)?,
-        "piece" => ClientRequest::Piece {
+        "piece" => Messages(MessageRequest::Piece {
             seq: frame.get("seq")?,
             text: text("text")?,
             whole: frame.flag("whole", false)?,
             message: new_message(frame, max_content)?,
-        },
+        }),
 
         // Calls.
-        "call" => ClientRequest::Dial(Invitation {
+        "call" => Calls(CallRequest::Dial(Invitation {
             conversation: conversation(frame)?,
             cid: required(frame, "id")?,
             video: frame.flag("video", false)?,
             language: text("language")?,
-        }),
+        })),
         "call_get" => call(frame, Step::Get)?,
         "call_answer" => call(frame, Step::Answer)?,
         "call_refuse" => call(frame, Step::Refuse(frame.get("reason")?))?,
@@ -92,90 +291,95 @@ fn request(t: &str, frame: &Fields<'_>, max_content: usize) -> Result<ClientRequ
         "call_signal" => call(frame, Step::Signal(signal(frame)?))?,
 
         // Presence and blocks.
-        "watch" => ClientRequest::Watch(frame.get("users")?),
-        "block" => ClientRequest::Block(text("user")?),
-        "unblock" => ClientRequest::Unblock(text("user")?),
-        "blocks" => ClientRequest::Blocks,
-        "blocked" => ClientRequest::IsBlocked(text("user")?),
+        "watch" => Users(UserRequest::Watch(frame.get("users")?)),
+        "block" => Users(UserRequest::Block(text("user")?)),
+        "unblock" => Users(UserRequest::Unblock(text("user")?)),
+        "blocks" => Users(UserRequest::Blocks),
+        "blocked" => Users(UserRequest::IsBlocked(text("user")?)),
 
         // History and the list of conversations.
-        "history" => history(frame)?,
-        "imported" => ClientRequest::Imported(conversation(frame)?, text("old_id")?),
-        "conversations" => ClientRequest::Conversations {
+        "history" => Conversations(history(frame)?),
+        "imported" => Conversations(ConversationRequest::Imported(conversation(frame)?, text("old_id")?)),
+        "conversations" => Conversations(ConversationRequest::List {
             before: position(frame, "before")?,
             limit: frame.get("limit")?,
             preview: frame.flag("preview", false)?,
-        },
-        "conversation" => ClientRequest::Conversation(conversation(frame)?, frame.flag("preview", false)?),
-        "unread" => ClientRequest::Unread { muted: frame.flag("muted", true)? },
-        "setting" => ClientRequest::Setting {
+        }),
+        "conversation" => {
+            Conversations(ConversationRequest::Get(conversation(frame)?, frame.flag("preview", false)?))
+        }
+        "unread" => Conversations(ConversationRequest::Unread { muted: frame.flag("muted", true)? }),
+        "setting" => Conversations(ConversationRequest::Setting {
             conversation: conversation(frame)?,
             level: frame.get::<Option<bool>>("dnd")?.map(Level::of_switch),
             pinned: frame.get("pinned")?,
-        },
-        "mark_unread" => ClientRequest::MarkUnread(conversation(frame)?),
-        "permission" => ClientRequest::Permission(conversation(frame)?),
+        }),
+        "mark_unread" => Conversations(ConversationRequest::MarkUnread(conversation(frame)?)),
+        "permission" => Conversations(ConversationRequest::Permission(conversation(frame)?)),
 
         // Accounts.
-        "push_key" => ClientRequest::Push(PushRequest::Key),
-        "profile" => ClientRequest::Profile,
-        "profile_set" => ClientRequest::SetProfile(frame.get("name")?, frame.get("portrait")?),
-        "users" => ClientRequest::Users { ids: frame.get("ids")?, new_chat: frame.flag("new_chat", false)? },
+        "push_key" => Push(PushRequest::Key),
+        "profile" => Users(UserRequest::Profile),
+        "profile_set" => Users(UserRequest::SetProfile(frame.get("name")?, frame.get("portrait")?)),
+        "users" => {
+            Users(UserRequest::Names { ids: frame.get("ids")?, new_chat: frame.flag("new_chat", false)? })
+        }
 
         // Groups and discussions.
-        "groups" => {
-            ClientRequest::Groups { after: group_after(&frame.text("after")?)?, limit: frame.get("limit")? }
-        }
-        "members" => ClientRequest::Members {
+        "groups" => Groups(GroupRequest::List {
+            after: group_after(&frame.text("after")?)?,
+            limit: frame.get("limit")?,
+        }),
+        "members" => Groups(GroupRequest::Members {
             group: conversation(frame)?,
             after: Arc::from(&*frame.or_default::<Place>("after")?),
             limit: frame.get("limit")?,
-        },
-        "group_create" => ClientRequest::CreateGroup {
+        }),
+        "group_create" => Groups(GroupRequest::Create {
             cid: optional(frame, "id")?,
             name: frame.get("name")?,
             users: frame.get("users")?,
-        },
-        "group_add" => ClientRequest::AddMembers {
+        }),
+        "group_add" => Groups(GroupRequest::Add {
             group: conversation(frame)?,
             users: frame.get("users")?,
             name: frame.get("name")?,
-        },
-        "group_remove" => ClientRequest::RemoveMembers(conversation(frame)?, frame.get("users")?),
-        "group_set" => ClientRequest::SetGroup {
+        }),
+        "group_remove" => Groups(GroupRequest::Remove(conversation(frame)?, frame.get("users")?)),
+        "group_set" => Groups(GroupRequest::Set {
             group: conversation(frame)?,
             name: frame.get("name")?,
             open: frame.get("open")?,
-        },
-        "readers" => ClientRequest::Readers(conversation(frame)?, required(frame, "id")?),
+        }),
+        "readers" => Groups(GroupRequest::Readers(conversation(frame)?, required(frame, "id")?)),
 
         // Searches.
-        "find" => ClientRequest::Find(
+        "find" => Users(UserRequest::Find(
             text("text")?,
             position(frame, "after")?.unwrap_or_default(),
             frame.get("limit")?,
-        ),
-        "search" => ClientRequest::Search(Box::new(search(frame)?)),
+        )),
+        "search" => Conversations(ConversationRequest::Search(Box::new(search(frame)?))),
 
         // Chatrooms.
-        "room_join" => ClientRequest::EnterRoom {
+        "room_join" => Rooms(RoomRequest::Enter {
             room: text("target")?,
             count: frame.get("count")?,
             create: frame.flag("create", true)?,
-        },
-        "room_leave" => ClientRequest::LeaveRoom(text("target")?),
-        "room_info" => ClientRequest::RoomInfo {
+        }),
+        "room_leave" => Rooms(RoomRequest::Leave(text("target")?)),
+        "room_info" => Rooms(RoomRequest::Info {
             room: text("target")?,
             limit: frame.get("limit")?,
             newest: frame.flag("newest", false)?,
-        },
-        "room_set" => ClientRequest::SetAttribute {
+        }),
+        "room_set" => Rooms(RoomRequest::SetAttribute {
             room: text("target")?,
             key: text("key")?,
             value: frame.get("value")?,
             force: frame.flag("force", false)?,
             auto_delete: frame.flag("auto_delete", false)?,
-        },
+        }),
 
         // Moderation.
         "delete" => moderate(frame, Moderation::Delete(required(frame, "id")?))?,
@@ -186,15 +390,18 @@ fn request(t: &str, frame: &Fields<'_>, max_content: usize) -> Result<ClientRequ
         "ban" => moderate(frame, ban(frame)?)?,
         "penalties" => moderate(frame, Moderation::Penalties(text("after")?))?,
         "slow_mode" => moderate(frame, Moderation::SlowMode(frame.get("seconds")?))?,
-        "report" => ClientRequest::Report {
+        "report" => ClientRequest::Moderation(ModerationRequest::Report {
             conversation: conversation(frame)?,
             id: required(frame, "id")?,
             reason: text("reason")?,
-        },
-        "report_user" => ClientRequest::ReportUser { user: text("user")?, reason: text("reason")? },
+        }),
+        "report_user" => ClientRequest::Moderation(ModerationRequest::ReportUser {
+            user: text("user")?,
+            reason: text("reason")?,
+        }),
 
         "hello" => return Err(ClientError::new(Code::BadFrame, "hello: the session has already begun")),
-        _ => ClientRequest::Contacts(Box::new(ContactRequest::decode(t, frame)?.ok_or_else(|| unknown(t))?)),
+        _ => Contacts(Box::new(ContactRequest::decode(t, frame)?.ok_or_else(|| unknown(t))?)),
     })
 }
 
@@ -202,7 +409,7 @@ fn unknown(t: &str) -> ClientError {
     ClientError::field("t:", format_args!("{} is not a frame type", shorten(t, MAX_QUOTED_TYPE)))
 }
 
-fn history(frame: &Fields<'_>) -> Result<ClientRequest> {
+fn history(frame: &Fields<'_>) -> Result<ConversationRequest> {
     let conversation = conversation(frame)?;
     let limit = frame.get("limit")?;
     let before: Place = frame.or_default("before")?;
@@ -211,9 +418,9 @@ fn history(frame: &Fields<'_>) -> Result<ClientRequest> {
     // A page begins at a time only if exactly one of the two fields is given, as a number.
     Ok(match before.time.or(after.time) {
         Some(time) if before.is_empty() != after.is_empty() => {
-            ClientRequest::HistoryAt { conversation, time, before: after.is_empty(), limit }
+            ConversationRequest::HistoryAt { conversation, time, before: after.is_empty(), limit }
         }
-        _ => ClientRequest::History {
+        _ => ConversationRequest::History {
             conversation,
             before: parse("before", &before)?,
             after: parse("after", &after)?,
@@ -223,15 +430,15 @@ fn history(frame: &Fields<'_>) -> Result<ClientRequest> {
 }
 
 fn amend(frame: &Fields<'_>, change: Amend) -> Result<ClientRequest> {
-    Ok(ClientRequest::Amend(conversation(frame)?, boundary(frame, "id")?, change))
+    Ok(ClientRequest::Messages(MessageRequest::Amend(conversation(frame)?, boundary(frame, "id")?, change)))
 }
 
 fn call(frame: &Fields<'_>, step: Step) -> Result<ClientRequest> {
-    Ok(ClientRequest::Call(conversation(frame)?, required(frame, "id")?, step))
+    Ok(ClientRequest::Calls(CallRequest::Step(conversation(frame)?, required(frame, "id")?, step)))
 }
 
 fn moderate(frame: &Fields<'_>, action: Moderation) -> Result<ClientRequest> {
-    Ok(ClientRequest::Moderate(conversation(frame)?, action))
+    Ok(ClientRequest::Moderation(ModerationRequest::Moderate(conversation(frame)?, action)))
 }
 
 fn ban(frame: &Fields<'_>) -> Result<Moderation> {

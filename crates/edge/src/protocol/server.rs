@@ -112,35 +112,27 @@ pub enum Response {
     /// The answer to a send whose content was changed by a word list or by `before_send`, and the new
     /// content.
     Replaced(Answer, Content),
-    /// To [`PushRequest::Key`](super::PushRequest::Key).
-    PushKey(String),
-    /// To [`ClientRequest::Profile`](super::ClientRequest::Profile) and
-    /// [`ClientRequest::SetProfile`](super::ClientRequest::SetProfile), and what the user may change.
+    /// To `profile` and `profile_set`, and what the user may change.
     Profile(Profile, hongyan_config::sign_in::Editable),
-    /// To [`ClientRequest::Contacts`](super::ClientRequest::Contacts): an object with the fields of the
-    /// frame.
+    /// An object with the fields of the frame. Enough unless they contain messages, or an adapter reads them.
     Fields(serde_json::Value),
-    /// To [`ClientRequest::Blocks`](super::ClientRequest::Blocks).
-    Blocks(Vec<Arc<str>>),
-    /// To [`ClientRequest::IsBlocked`](super::ClientRequest::IsBlocked).
-    IsBlocked(bool),
-    /// To [`ClientRequest::History`](super::ClientRequest::History).
+    /// To `history`.
     History(HistoryPage),
-    /// To [`ClientRequest::Conversations`](super::ClientRequest::Conversations).
+    /// To `conversations`.
     Conversations(ListPage),
-    /// To [`ClientRequest::Conversation`](super::ClientRequest::Conversation).
+    /// To `conversation`.
     Conversation(Option<Listed>),
-    /// To [`ClientRequest::Unread`](super::ClientRequest::Unread).
+    /// To `unread`.
     Unread(Unread),
-    /// To [`ClientRequest::Users`](super::ClientRequest::Users).
+    /// To `users`.
     Users(Vec<(UserKey, Profile)>),
-    /// To [`ClientRequest::Find`](super::ClientRequest::Find).
+    /// To `find`.
     Found(UsersPage),
-    /// To [`ClientRequest::Search`](super::ClientRequest::Search).
+    /// To `search`.
     Searched(Found),
-    /// To [`ClientRequest::Groups`](super::ClientRequest::Groups), and whether there are more.
+    /// To `groups`, and whether there are more.
     Groups(Vec<(Named, Appearance)>, bool),
-    /// To [`ClientRequest::Members`](super::ClientRequest::Members).
+    /// To `members`.
     Members {
         /// Their ids.
         users: Vec<Arc<str>>,
@@ -159,12 +151,9 @@ pub enum Response {
         /// When an earlier group with this id was last dismissed.
         dismissed: Option<Timestamp>,
     },
-    /// To [`ClientRequest::CreateGroup`](super::ClientRequest::CreateGroup): the id of the discussion.
-    Created(Arc<str>),
-    /// To [`ClientRequest::Readers`](super::ClientRequest::Readers), and the number of members who could have
-    /// read the message.
+    /// To `readers`, and the number of members who could have read the message.
     Readers(Vec<Arc<str>>, usize),
-    /// To [`ClientRequest::EnterRoom`](super::ClientRequest::EnterRoom).
+    /// To `room_join`.
     RoomEntered {
         /// The newest messages.
         messages: Vec<Arc<Item>>,
@@ -177,7 +166,7 @@ pub enum Response {
         /// The interval of the slow mode. Zero if there is none.
         slow_mode: Duration,
     },
-    /// To [`ClientRequest::RoomInfo`](super::ClientRequest::RoomInfo).
+    /// To `room_info`.
     RoomInfo {
         /// Number of members.
         total: usize,

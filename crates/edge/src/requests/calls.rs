@@ -1,38 +1,80 @@
-//! The parts of calls that depend on the settings of the app and of this node. The state machine decides the
-//! rest, see [`hongyan_core::calls`].
+//! Requests about calls, as far as they depend on the settings of the app and of this node. The state machine
+//! decides the rest, see [`hongyan_core::calls`].
 
+use super::{
+    Result,
+    cost::Price,
+    tasks::Converted,
+    texts::Texts,
+    topics::{Topic, all, may_read, write},
+};
 use crate::{
-    protocol::errors::{ClientError, Code},
-    session::Session,
+    protocol::{
+        CallRequest,
+        errors::{ClientError, Code},
+    },
+    session::{
+        Session,
+        rate::{CallCost, Cost},
+    },
 };
 use hongyan_core::{
-    calls::{Invitation, Route, Step},
-    model::{Conversation, MessageId},
-    replica::Request,
+    calls::{Route, Step},
+    replica::{Refused, Request},
+    rights::{Action, Rights},
 };
+use std::sync::Arc;
 
-type Result<T> = std::result::Result<T, ClientError>;
-
-/// Converts an invitation for the state machine.
-pub(super) fn dial(session: &Session, invitation: Invitation) -> Result<Request> {
-    check_route(session)?;
-    Ok(Request::Dial(invitation.record(session.client.device.clone())))
-}
-
-/// Converts a step in a call for the state machine.
-pub(super) fn step(
-    session: &Session,
-    conversation: Conversation,
-    id: MessageId,
-    step: Step,
-) -> Result<Request> {
-    match step {
-        // A call that runs while calls are turned off still gets its end.
-        Step::End(_) => {}
-        Step::Answer | Step::Relay => check_route(session)?,
-        Step::Get | Step::Refuse(_) | Step::Select(_) | Step::Signal(_) => check_enabled(session)?,
+impl Topic for CallRequest {
+    fn allows(&self, rights: &Rights) -> Result<(), Refused> {
+        match self {
+            Self::Dial(invitation) => all(rights, &[Action::Call, write(&invitation.conversation)]),
+            Self::Step(conversation, ..) => {
+                rights.check(Action::Call).and_then(|()| may_read(rights, conversation))
+            }
+        }
     }
-    Ok(Request::Call { conversation, id, device: session.client.device.clone(), step })
+
+    fn price(&self) -> Price {
+        match self {
+            Self::Dial(_) => Price::items(1).seen(),
+            Self::Step(_, _, step) => match step {
+                // A limit must not cut off a call. Its invitation was charged, and a record has few changes.
+                Step::Answer | Step::Refuse(_) | Step::Select(_) | Step::End(_) => {
+                    Price::rate(Price::items(1).cost).despite_backlog()
+                }
+                Step::Signal(_) => Price::rate(Cost { call: Some(CallCost::Signal), ..Cost::default() }),
+                Step::Relay => Price::rate(Cost { call: Some(CallCost::Credentials), ..Cost::default() }),
+                Step::Get => Price::default(),
+            },
+        }
+    }
+
+    fn texts(&mut self) -> Texts<'_> {
+        // The node writes the text of a record, and only programs read signals.
+        Texts::default()
+    }
+
+    fn convert(self, session: &Arc<Session>, _: u64) -> Converted {
+        let device = session.client.device.clone();
+        match self {
+            Self::Dial(invitation) => {
+                check_route(session)?;
+                Ok(Some(Request::Dial(invitation.record(device))))
+            }
+            Self::Step(conversation, id, step) => {
+                match step {
+                    // A call that runs while calls are turned off still gets its end.
+                    Step::End(_) => {}
+                    Step::Answer | Step::Relay => check_route(session)?,
+                    Step::Get | Step::Refuse(_) | Step::Select(_) | Step::Signal(_) => {
+                        check_enabled(session)?
+                    }
+                }
+                Ok(Some(Request::Call { conversation, id, device, step }))
+            }
+        }
+    }
 }
 
 fn check_enabled(session: &Session) -> Result<()> {

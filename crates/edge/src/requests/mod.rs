@@ -1,9 +1,8 @@
 //! Processes the frames of clients.
 //!
-//! A frame is first charged to its user's rate limit (`cost`). A request needs its `rights`, and is then
-//! checked and converted (`topics`). A message, like some other requests, becomes an input of the state
-//! machine, which the transport passes to the hub. A request that needs the store is answered by a task
-//! (`tasks`).
+//! A frame is first charged to its user's rate limit (`cost`). The module of a request's topic then
+//! checks and converts it (`topics`). A message, like some other requests, becomes an input of the state
+//! machine, which the transport passes to the hub. A task answers a request that needs the store (`tasks`).
 //!
 //! Invariant: the inputs that [`process`] returns have the order of their frames.
 
@@ -17,7 +16,6 @@ mod groups;
 mod messages;
 mod moderation;
 mod push;
-mod rights;
 pub mod rooms;
 mod strangers;
 mod tasks;
@@ -25,22 +23,26 @@ pub mod texts;
 mod topics;
 pub(crate) mod users;
 
-pub use conversations::reads::history_page;
-pub use groups::readers::readers_of;
+pub use conversations::history_page;
+pub use groups::readers_of;
 
 use super::{
     protocol::{
-        ClientFrame, Decoded, InvalidFrame, Response, ServerFrame,
+        CallRequest, ClientFrame, ClientRequest, Decoded, InvalidFrame, MessageRequest, Response,
+        ServerFrame,
         errors::{ClientError, Code},
     },
     session::{End, Session, rate::Cost},
 };
-use cost::{ITEM_OVERHEAD_BYTES, check_backlog, cost};
+use cost::{ITEM_OVERHEAD_BYTES, Price};
 use hongyan_core::{
     replica::{Answer, Input},
     rights::Spending,
 };
 use std::sync::Arc;
+use topics::Topic;
+
+type Result<T = Response, E = ClientError> = std::result::Result<T, E>;
 
 /// Processes the frames of a transport message of `bytes` bytes. Returns the inputs for the state machine, in
 /// order.
@@ -75,7 +77,7 @@ pub fn process(session: &Arc<Session>, bytes: usize, frames: Vec<Decoded>) -> Ve
 /// Charges the user for a frame. Returns `Some(Ok(()))` if the frame may be processed, and `Some(Err(_))` if
 /// a limit or a missing right refuses it. `None` means that the user has exceeded the rate limit for so long
 /// that the session has to end.
-fn charge(session: &Session, frame: &mut Decoded) -> Option<Result<(), ClientError>> {
+fn charge(session: &Session, frame: &mut Decoded) -> Option<Result<()>> {
     if let Ok(ClientFrame::Ack(count)) = frame {
         // An ack counts the entries that the client has processed. It is capped at the number that was sent:
         // a client that acknowledged in advance would make the server queue entries without limit.
@@ -87,9 +89,10 @@ fn charge(session: &Session, frame: &mut Decoded) -> Option<Result<(), ClientErr
         }
     }
 
-    let cost = cost(frame);
+    let price =
+        if let Ok(ClientFrame::Request(_, request)) = frame { request.price() } else { Price::default() };
     let mut rate = session.quota.frames.lock();
-    let allowed = rate.frame(cost).map_err(rate_limited);
+    let allowed = rate.frame(price.cost).map_err(rate_limited);
     if rate.is_exceeded_for_long() {
         return None;
     }
@@ -99,13 +102,36 @@ fn charge(session: &Session, frame: &mut Decoded) -> Option<Result<(), ClientErr
     let Ok(ClientFrame::Request(r, request)) = frame else { return Some(allowed) };
     Some(
         allowed
-            .and_then(|()| check_backlog(session, request, cost))
-            .and_then(|()| rights::check_and_charge(session, *r, request, cost)),
+            .and_then(|()| price.check_backlog(session))
+            .and_then(|()| check_and_spend(session, *r, request, price.spending)),
     )
 }
 
+/// Refuses a request that the session may not make, and charges the others to the user's budget.
+fn check_and_spend(
+    session: &Session,
+    r: u64,
+    request: &ClientRequest,
+    spending: Spending<'static>,
+) -> Result<()> {
+    request.allows(session.rights()).map_err(|why| ClientError::from(&why))?;
+    if !session.has_budget() {
+        return Ok(());
+    }
+
+    if spending != Spending::default() {
+        session.spend(&spending)?;
+    }
+    let is_message = matches!(
+        request,
+        ClientRequest::Messages(MessageRequest::Send(_)) | ClientRequest::Calls(CallRequest::Dial(_))
+    );
+    session.note_charge(r, is_message.then_some(spending));
+    Ok(())
+}
+
 /// Answers a frame, or returns its input for the state machine. `allowed` is the result of [`charge`].
-fn process_frame(session: &Arc<Session>, frame: Decoded, allowed: Result<(), ClientError>) -> Option<Input> {
+fn process_frame(session: &Arc<Session>, frame: Decoded, allowed: Result<()>) -> Option<Input> {
     let frame = match frame {
         Ok(frame) => frame,
         Err(InvalidFrame { r, error }) => {
@@ -161,7 +187,7 @@ pub fn process_control(session: &Session, bytes: usize) {
 ///
 /// # Errors
 /// If the user has exceeded the rate limit.
-pub fn admit(session: &Session, records: usize) -> Result<(), ClientError> {
+pub fn admit(session: &Session, records: usize) -> Result<()> {
     let cost = Cost { send: records > 0, written: ITEM_OVERHEAD_BYTES * records, ..Cost::default() };
     session.quota.frames.lock().frame(cost).map_err(rate_limited)?;
     if records > 0 && session.has_budget() {

@@ -1,5 +1,11 @@
 //! The frames for push notifications.
 
+use super::{
+    cost::{ITEM_OVERHEAD_BYTES, Price},
+    tasks::{Converted, read},
+    texts::Texts,
+    topics::Topic,
+};
 use crate::{
     protocol::{
         PushRequest, Response, ServerFrame,
@@ -7,14 +13,47 @@ use crate::{
     },
     session::Session,
 };
-use hongyan_core::replica::Answer;
-use hongyan_interfaces::push::{Invalid, Registration};
+use hongyan_core::{
+    replica::{Answer, Refused},
+    rights::{Action, Rights},
+};
+use hongyan_interfaces::push::{Invalid, Registration, Removal};
+use serde_json::json;
 use std::sync::Arc;
 
-pub(crate) async fn answer(session: Arc<Session>, request: PushRequest) -> Result<Response, ClientError> {
+impl Topic for PushRequest {
+    fn allows(&self, rights: &Rights) -> Result<(), Refused> {
+        match self {
+            // Whoever knows the secret address of a device can end its registration: the device's next user, or
+            // the same user with a narrower token.
+            Self::Unregister(Removal::Address(_)) => Ok(()),
+            Self::Key | Self::Register(_) | Self::Unregister(_) => rights.check(Action::Push),
+        }
+    }
+
+    fn price(&self) -> Price {
+        match self {
+            Self::Key => Price::default(),
+            Self::Register(new) => {
+                Price::write(ITEM_OVERHEAD_BYTES * 4 + new.address.len()).despite_backlog()
+            }
+            Self::Unregister(_) => Price::items(1).protective().despite_backlog(),
+        }
+    }
+
+    fn texts(&mut self) -> Texts<'_> {
+        Texts::default()
+    }
+
+    fn convert(self, session: &Arc<Session>, r: u64) -> Converted {
+        read(session, r, answer(session.clone(), self))
+    }
+}
+
+async fn answer(session: Arc<Session>, request: PushRequest) -> Result<Response, ClientError> {
     let push = &session.edge.features.push;
     match request {
-        PushRequest::Key => return Ok(Response::PushKey(push.public_key().await?)),
+        PushRequest::Key => return Ok(Response::Fields(json!({ "key": push.public_key().await? }))),
         PushRequest::Register(requested) => register(&session, *requested).await?,
         PushRequest::Unregister(removal) => {
             push.unregister(&session.client.user, &session.client.device, removal).await?;

@@ -7,7 +7,7 @@
 //! A session remembers its *partners*, whom it has contacted already, and the users who were *introduced* to
 //! it, whose names it may look up.
 
-use super::{rights::GROUP_RECEIPT, rooms};
+use super::rooms;
 use crate::{protocol::errors::ClientError, session::Session};
 use hongyan_core::{
     contacts::{groups::Group, requests::Request},
@@ -24,6 +24,9 @@ use std::collections::BTreeSet;
 
 type Result<T = (), E = ClientError> = std::result::Result<T, E>;
 
+/// The class of the message with which RongCloud's SDKs answer a request for read receipts in a group. That
+/// message goes only to the sender of the request.
+pub(super) const GROUP_RECEIPT: &str = "RC:RRRspMsg";
 /// A message that names more users than this counts as one that mentions all.
 const MAX_MENTIONED: usize = 20;
 

@@ -146,7 +146,7 @@ fn not_frames(why: impl fmt::Display) -> ClientError {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::protocol::{ClientFrame, ClientRequest};
+    use crate::protocol::{ClientFrame, ClientRequest, MessageRequest};
     use serde_json::{Map, Value, json};
 
     fn decode(text: &'static str) -> Result<Vec<Decoded>, ClientError> {
@@ -160,7 +160,10 @@ mod tests {
             "target":"bo","type":"t","content":{"content":"\n\\u0041"}}]"#;
         let two = decode(send).unwrap();
         assert_eq!(two[0], Ok(ClientFrame::Ping(Some(1))));
-        let Ok(ClientFrame::Request(2, ClientRequest::Send(message))) = &two[1] else { panic!("{two:?}") };
+        let Ok(ClientFrame::Request(2, ClientRequest::Messages(MessageRequest::Send(message)))) = &two[1]
+        else {
+            panic!("{two:?}")
+        };
         assert_eq!(message.content.json(), &br#"{"content":"\n\\u0041"}"#[..]);
         assert!(decode("[]").unwrap().is_empty());
     }

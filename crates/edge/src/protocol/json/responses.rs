@@ -44,9 +44,6 @@ pub(super) fn fields(object: &mut Object<'_>, user: &UserKey, response: &Respons
         }
 
         // The user's own account.
-        Response::PushKey(key) => {
-            object.text("key", key);
-        }
         Response::Profile(profile, may_change) => {
             let editable = [may_change.name.then_some("name"), may_change.portrait.then_some("portrait")];
             let editable: Vec<_> = editable.into_iter().flatten().collect();
@@ -59,12 +56,6 @@ pub(super) fn fields(object: &mut Object<'_>, user: &UserKey, response: &Respons
             for (key, value) in all.as_object().into_iter().flatten() {
                 object.key(key).extend_from_slice(value.to_string().as_bytes());
             }
-        }
-        Response::Blocks(users) => {
-            object.texts("users", users);
-        }
-        Response::IsBlocked(blocked) => {
-            object.bool("blocked", *blocked);
         }
 
         // Messages and conversations.
@@ -110,9 +101,6 @@ pub(super) fn fields(object: &mut Object<'_>, user: &UserKey, response: &Respons
             if let Some((admin, open)) = admin {
                 object.text("admin", admin).bool("open", *open);
             }
-        }
-        Response::Created(target) => {
-            object.text("target", target);
         }
         Response::Readers(users, total) => {
             object.texts("users", users).number("total", *total as u64);

@@ -1,4 +1,4 @@
-//! Decodes single requests (`docs/requests.md`), and says which requests need a session instead.
+//! Decodes single requests (`docs/requests.md`).
 
 use super::decode::split;
 use crate::protocol::{
@@ -28,7 +28,7 @@ fn single(frame: &Fields<'_>, max_content: usize) -> Result<SingleRequest, Clien
     }
 
     match requests::decode(frame, Some(0), max_content)? {
-        ClientFrame::Request(r, request) if !needs_session(&request) => {
+        ClientFrame::Request(r, request) if !request.needs_session() => {
             let device = device(frame, &request)?;
             let app = if t == "push_unregister" { frame.text("app")?.to_string() } else { String::new() };
             Ok(SingleRequest { r, request, device, app })
@@ -53,56 +53,4 @@ fn device(frame: &Fields<'_>, request: &ClientRequest) -> Result<DeviceId, Clien
         return Err(ClientError::new(Code::BadFrame, why));
     }
     Ok(device.into())
-}
-
-/// Whether a request changes or uses what only a lasting session has.
-const fn needs_session(request: &ClientRequest) -> bool {
-    use ClientRequest as Request;
-    match request {
-        // A subscription to presence, a stream that is being written, a call, and the stay in a chatroom.
-        Request::Watch(_)
-        | Request::Dial(_)
-        | Request::Call(..)
-        | Request::Piece { .. }
-        | Request::EnterRoom { .. }
-        | Request::LeaveRoom(_)
-        | Request::RoomInfo { .. }
-        | Request::SetAttribute { .. } => true,
-
-        Request::Send(_)
-        | Request::Read { .. }
-        | Request::Recall { .. }
-        | Request::MarkedRecall(..)
-        | Request::Amend(..)
-        | Request::Block(_)
-        | Request::Unblock(_)
-        | Request::Blocks
-        | Request::IsBlocked(_)
-        | Request::History { .. }
-        | Request::HistoryAt { .. }
-        | Request::Imported(..)
-        | Request::Conversations { .. }
-        | Request::Conversation(..)
-        | Request::Unread { .. }
-        | Request::Users { .. }
-        | Request::Groups { .. }
-        | Request::Members { .. }
-        | Request::CreateGroup { .. }
-        | Request::AddMembers { .. }
-        | Request::RemoveMembers(..)
-        | Request::SetGroup { .. }
-        | Request::Setting { .. }
-        | Request::MarkUnread(_)
-        | Request::Permission(_)
-        | Request::Readers(..)
-        | Request::Push(_)
-        | Request::Profile
-        | Request::SetProfile(..)
-        | Request::Find(..)
-        | Request::Contacts(_)
-        | Request::Search(_)
-        | Request::Moderate(..)
-        | Request::Report { .. }
-        | Request::ReportUser { .. } => false,
-    }
 }

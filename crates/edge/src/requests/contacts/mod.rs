@@ -14,16 +14,19 @@ mod requests;
 pub(super) use asker::Asker;
 
 use super::{
-    cost::{ITEM_OVERHEAD_BYTES, MAX_NAME_MATCHES},
+    cost::{MAX_NAME_MATCHES, Price},
     fields::{PageSizes, page_size},
+    tasks::{Converted, read},
+    texts::{Text, Texts, plain_texts},
+    topics::{Topic, all},
 };
 use crate::{
     protocol::{
         Response,
-        contacts::ContactRequest,
+        contacts::{ContactRequest, GroupEdit},
         errors::{ClientError, Code},
     },
-    session::rate::Cost,
+    session::Session,
 };
 use hongyan_core::{
     contacts::{
@@ -32,16 +35,21 @@ use hongyan_core::{
         paging::{Page, Wanted},
     },
     log::GroupKey,
-    model::{MessageId, UserKey},
+    model::{Conversation, Kind, MessageId, UserKey},
+    replica::Refused,
+    rights::{Action, Rights, Rule},
     store::ScanOrder,
 };
 use serde_json::{Value, json};
+use std::sync::Arc;
 
 /// Maximum number of users in a request.
 const MAX_USERS: usize = 100;
 /// The approximate number of records that a change writes. It writes as many again for each user whom it
 /// names.
 const RECORDS_PER_CHANGE: usize = 5;
+/// What a profile or the texts of a group can need at most, in bytes.
+const TEXTS_BYTES: usize = 24 << 10;
 
 const USERS_PAGE: PageSizes = PageSizes { default: 100, max: 500 };
 const REMARKS_PAGE: PageSizes = PageSizes { default: 1_000, max: 1_000 };
@@ -49,87 +57,154 @@ const REQUESTS_PAGE: PageSizes = PageSizes { default: 50, max: 100 };
 
 type Result<T = Value, E = ClientError> = std::result::Result<T, E>;
 
-/// Checks the fields that select a page of a list.
-fn wanted(after: Option<&str>, limit: Option<u64>, sizes: PageSizes) -> Result<Wanted> {
-    Wanted::new(after.unwrap_or_default(), page_size(limit, sizes)?, ScanOrder::Ascending)
-        .map_err(|_| ClientError::field("after", "is not the `next` of an earlier page"))
-}
+impl Topic for ContactRequest {
+    fn allows(&self, rights: &Rights) -> Result<(), Refused> {
+        let actions: &[Action<'_>] = match self {
+            // What the user has, and the cards of acquaintances.
+            Self::Card { handle: None, .. }
+            | Self::Contacts { .. }
+            | Self::FriendRemarks { .. }
+            | Self::Requests { .. } => &[Action::ReadContacts],
+            Self::HostedGroups { .. } | Self::HostedMembers { .. } | Self::HostedPins { .. } => {
+                &[Action::ReadMailbox]
+            }
 
-/// The fields of a response with a page in the field `name`.
-fn listing(name: &str, Page { rows, next }: Page<Value>) -> Value {
-    let mut fields = json!({ name: rows, "more": next.is_some() });
-    if let Some(next) = next {
-        fields["next"] = next.into();
+            Self::CardSet { .. } => &[Action::Profile],
+            Self::Directory { .. } => &[Action::Contacts, Action::Guarded(Rule::Lookup)],
+            Self::Card { handle: Some(_), .. }
+            | Self::FriendAdd { .. }
+            | Self::FriendRemove { .. }
+            | Self::FriendSet { .. }
+            | Self::RequestAnswer { .. } => &[Action::Contacts],
+
+            Self::HostedCreate { .. }
+            | Self::HostedJoin { .. }
+            | Self::HostedInvite { .. }
+            | Self::HostedLink { .. } => &[Action::Contacts, Action::Groups],
+            Self::Hosted { .. }
+            | Self::HostedSet { .. }
+            | Self::HostedRemove { .. }
+            | Self::HostedLeave { .. }
+            | Self::HostedDismiss { .. }
+            | Self::HostedTransfer { .. }
+            | Self::HostedManagers { .. }
+            | Self::HostedMemberSet { .. }
+            | Self::HostedRemark { .. }
+            | Self::HostedFollow { .. }
+            | Self::HostedPin { .. } => &[Action::Groups],
+        };
+        all(rights, actions)
     }
-    fields
-}
 
-/// Like [`listing`], with the size of the whole list in the field `total`.
-fn listing_with_total(name: &str, page: Page<Value>, total: usize) -> Value {
-    let mut fields = listing(name, page);
-    fields["total"] = total.into();
-    fields
-}
+    fn price(&self) -> Price {
+        let change = |named_users: usize| Price::items(RECORDS_PER_CHANGE * (1 + named_users.min(MAX_USERS)));
+        match self {
+            // Reads.
+            Self::Card { .. } => Price::lookups(1),
+            Self::Directory { .. } => Price::lookups(MAX_NAME_MATCHES),
+            Self::Contacts { .. }
+            | Self::FriendRemarks { .. }
+            | Self::HostedGroups { .. }
+            | Self::Requests { .. }
+            | Self::Hosted { .. }
+            | Self::HostedMembers { .. }
+            | Self::HostedPins { .. } => Price::default(),
 
-fn message_id(field: &str, text: &str) -> Result<MessageId> {
-    text.parse().map_err(|bad| ClientError::field(field, bad))
-}
+            // Changes with which users protect themselves. A card says who may add the user as a friend.
+            Self::FriendRemove { users } | Self::HostedRemove { users, .. } => {
+                change(users.len()).protective()
+            }
+            Self::HostedLeave { .. } | Self::RequestAnswer { accept: false, .. } => change(0).protective(),
+            Self::CardSet { .. } => change(0).with_bytes(TEXTS_BYTES).seen().protective(),
 
-/// What a request costs its user.
-pub(super) fn cost(request: &ContactRequest) -> Cost {
-    match request {
-        // Reads.
-        ContactRequest::Card { .. } => Cost { lookups: 1, ..Cost::default() },
-        ContactRequest::Directory { .. } => Cost { lookups: MAX_NAME_MATCHES, ..Cost::default() },
-        ContactRequest::Contacts { .. }
-        | ContactRequest::FriendRemarks { .. }
-        | ContactRequest::HostedGroups { .. }
-        | ContactRequest::Requests { .. }
-        | ContactRequest::Hosted { .. }
-        | ContactRequest::HostedMembers { .. }
-        | ContactRequest::HostedPins { .. } => Cost::default(),
+            // Other changes.
+            Self::HostedCreate { users, .. } => {
+                change(users.as_ref().map_or(0, Vec::len)).with_bytes(TEXTS_BYTES).seen()
+            }
+            Self::HostedSet { .. } | Self::FriendSet { .. } => change(0).with_bytes(TEXTS_BYTES).seen(),
+            Self::HostedInvite { users, .. }
+            | Self::HostedManagers { users, .. }
+            | Self::HostedFollow { users, .. } => change(users.len()).seen(),
+            Self::FriendAdd { .. }
+            | Self::RequestAnswer { accept: true, .. }
+            | Self::HostedJoin { .. }
+            | Self::HostedDismiss { .. }
+            | Self::HostedTransfer { .. }
+            | Self::HostedMemberSet { .. }
+            | Self::HostedRemark { .. }
+            | Self::HostedPin { .. }
+            | Self::HostedLink { .. } => change(0).seen(),
+        }
+    }
 
-        // Changes that name users.
-        ContactRequest::FriendRemove { users }
-        | ContactRequest::HostedCreate { users: Some(users), .. }
-        | ContactRequest::HostedInvite { users, .. }
-        | ContactRequest::HostedRemove { users, .. }
-        | ContactRequest::HostedManagers { users, .. }
-        | ContactRequest::HostedFollow { users, .. } => cost_of_change(users.len().min(MAX_USERS)),
+    fn texts(&mut self) -> Texts<'_> {
+        let within = |kind, target: &Arc<str>| Some(Conversation { kind, target: target.clone() });
+        match self {
+            Self::CardSet { set } => {
+                let fields = [&mut set.birthday, &mut set.location, &mut set.email].into_iter().flatten();
+                (None, plain_texts("hongyan:profile", fields.chain(set.attributes.values_mut())))
+            }
+            Self::FriendAdd { user, text } => {
+                (within(Kind::Private, user), plain_texts("hongyan:request", text))
+            }
+            Self::HostedJoin { target, text, .. } => {
+                (within(Kind::Group, target), plain_texts("hongyan:request", text))
+            }
 
-        // Other changes.
-        ContactRequest::CardSet { .. }
-        | ContactRequest::FriendAdd { .. }
-        | ContactRequest::FriendSet { .. }
-        | ContactRequest::RequestAnswer { .. }
-        | ContactRequest::HostedCreate { users: None, .. }
-        | ContactRequest::HostedSet { .. }
-        | ContactRequest::HostedJoin { .. }
-        | ContactRequest::HostedLeave { .. }
-        | ContactRequest::HostedDismiss { .. }
-        | ContactRequest::HostedTransfer { .. }
-        | ContactRequest::HostedMemberSet { .. }
-        | ContactRequest::HostedRemark { .. }
-        | ContactRequest::HostedPin { .. }
-        | ContactRequest::HostedLink { .. } => cost_of_change(0),
+            Self::HostedCreate { name, set, .. } => {
+                let mut texts = plain_texts("hongyan:group_name", [name]);
+                texts.extend(set.iter_mut().flat_map(of_group));
+                (within(Kind::Group, &Arc::default()), texts)
+            }
+            Self::HostedSet { target, set } => (within(Kind::Group, target), of_group(set)),
+            Self::HostedMemberSet { target, set, .. } => (
+                within(Kind::Group, target),
+                plain_texts("hongyan:nickname", set.nickname.iter_mut().chain(&mut set.extra)),
+            ),
+
+            // Requests without a text that other users read. Only their writer reads remarks.
+            Self::FriendSet { .. }
+            | Self::HostedRemark { .. }
+            | Self::Card { .. }
+            | Self::Contacts { .. }
+            | Self::Directory { .. }
+            | Self::FriendRemarks { .. }
+            | Self::HostedGroups { .. }
+            | Self::FriendRemove { .. }
+            | Self::Requests { .. }
+            | Self::RequestAnswer { .. }
+            | Self::Hosted { .. }
+            | Self::HostedMembers { .. }
+            | Self::HostedInvite { .. }
+            | Self::HostedRemove { .. }
+            | Self::HostedLeave { .. }
+            | Self::HostedDismiss { .. }
+            | Self::HostedTransfer { .. }
+            | Self::HostedManagers { .. }
+            | Self::HostedFollow { .. }
+            | Self::HostedPin { .. }
+            | Self::HostedPins { .. }
+            | Self::HostedLink { .. } => Texts::default(),
+        }
+    }
+
+    fn convert(self, session: &Arc<Session>, r: u64) -> Converted {
+        let asker = Asker::new(session).ok_or_else(off)?;
+        read(session, r, answer(asker, self))
     }
 }
 
-fn cost_of_change(named_users: usize) -> Cost {
-    let records = RECORDS_PER_CHANGE * (1 + named_users);
-    Cost { send: true, written: records * ITEM_OVERHEAD_BYTES, ..Cost::default() }
-}
+fn of_group(edit: &mut GroupEdit) -> Vec<Text<'_>> {
+    let GroupEdit { name, introduction, announcement, attributes, portrait: _, permissions: _ } = edit;
+    let profile = introduction.iter_mut().chain(announcement).chain(attributes.values_mut());
 
-/// The error for every request of an app that has not turned on contacts.
-pub(super) fn off() -> ClientError {
-    ClientError::new(
-        Code::NotSupported,
-        "this app has not turned on contacts and hosted groups (contacts.enabled)",
-    )
+    let mut texts = plain_texts("hongyan:group_name", name);
+    texts.extend(plain_texts("hongyan:group_profile", profile));
+    texts
 }
 
 /// Answers a request about friends or hosted groups.
-pub(super) async fn answer(asker: Asker, request: ContactRequest) -> Result<Response> {
+async fn answer(asker: Asker, request: ContactRequest) -> Result<Response> {
     let fields = match request {
         // Users and friends.
         ContactRequest::Card { user, handle } => asker.card(user.as_deref(), handle).await,
@@ -219,4 +294,38 @@ pub(super) async fn answer(asker: Asker, request: ContactRequest) -> Result<Resp
     };
 
     Ok(Response::Fields(fields?))
+}
+
+/// Checks the fields that select a page of a list.
+fn wanted(after: Option<&str>, limit: Option<u64>, sizes: PageSizes) -> Result<Wanted> {
+    Wanted::new(after.unwrap_or_default(), page_size(limit, sizes)?, ScanOrder::Ascending)
+        .map_err(|_| ClientError::field("after", "is not the `next` of an earlier page"))
+}
+
+/// The fields of a response with a page in the field `name`.
+fn listing(name: &str, Page { rows, next }: Page<Value>) -> Value {
+    let mut fields = json!({ name: rows, "more": next.is_some() });
+    if let Some(next) = next {
+        fields["next"] = next.into();
+    }
+    fields
+}
+
+/// Like [`listing`], with the size of the whole list in the field `total`.
+fn listing_with_total(name: &str, page: Page<Value>, total: usize) -> Value {
+    let mut fields = listing(name, page);
+    fields["total"] = total.into();
+    fields
+}
+
+fn message_id(field: &str, text: &str) -> Result<MessageId> {
+    text.parse().map_err(|bad| ClientError::field(field, bad))
+}
+
+/// The error for every request of an app that has not turned on contacts.
+pub(super) fn off() -> ClientError {
+    ClientError::new(
+        Code::NotSupported,
+        "this app has not turned on contacts and hosted groups (contacts.enabled)",
+    )
 }

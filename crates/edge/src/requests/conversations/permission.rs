@@ -5,7 +5,7 @@
 
 use crate::{
     protocol::{Response, errors::ClientError},
-    requests::{cost::ITEM_OVERHEAD_BYTES, rooms, strangers},
+    requests::{Result, cost::ITEM_OVERHEAD_BYTES, rooms, strangers},
     session::Session,
 };
 use hongyan_core::{
@@ -16,8 +16,6 @@ use hongyan_core::{
 };
 use serde_json::json;
 use std::sync::Arc;
-
-type Result<T> = std::result::Result<T, ClientError>;
 
 pub(crate) async fn answer(session: Arc<Session>, conversation: Conversation) -> Result<Response> {
     let Conversation { kind, target } = &conversation;

@@ -1,8 +1,8 @@
 //! Reads histories and the list of conversations.
 
 use crate::{
-    protocol::{Response, errors::ClientError},
-    requests::{fields::PAGE_BYTES, groups::not_member, rooms},
+    protocol::Response,
+    requests::{Result, fields::PAGE_BYTES, groups::not_member, rooms},
     session::{Session, kept::KeptOrder},
 };
 use hongyan_core::{
@@ -15,8 +15,6 @@ use tokio_util::task::AbortOnDropHandle;
 
 /// How long a session keeps the order of its conversation list for the next page.
 const KEEP_ORDER: Duration = Duration::from_secs(10);
-
-type Result<T = Response, E = ClientError> = std::result::Result<T, E>;
 
 pub(crate) async fn history(
     session: Arc<Session>,

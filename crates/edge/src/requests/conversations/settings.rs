@@ -1,9 +1,6 @@
 //! Changes a user's own settings of a conversation.
 
-use crate::{
-    protocol::{Response, errors::ClientError},
-    session::Session,
-};
+use crate::{protocol::Response, requests::Result, session::Session};
 use hongyan_core::{
     log::{ConversationSetting, FactKey, FactValue},
     model::Conversation,
@@ -12,8 +9,6 @@ use hongyan_core::{
     replica::{Answer, Refused},
 };
 use std::{collections::BTreeSet, sync::Arc};
-
-type Result<T = Response> = std::result::Result<T, ClientError>;
 
 /// For how many conversations a user can turn a setting on.
 struct Limit {

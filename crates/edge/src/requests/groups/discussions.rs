@@ -13,6 +13,7 @@ use hongyan_core::{
     read::{self, permissions::NoticeAbout},
     replica::{Answer, Refused, Request},
 };
+use serde_json::json;
 use std::sync::Arc;
 
 /// Creates a discussion. With `cid`, an id that the client has chosen, the request can be repeated.
@@ -33,7 +34,7 @@ pub(crate) async fn create(
         let key = key.clone();
         if hub.read(move |view| read::group_name(view, &key)).await?.is_some() {
             // The client repeats its request, because it has not received the answer.
-            return Ok(Response::Created(target));
+            return Ok(Response::Fields(json!({ "target": target })));
         }
     }
 
@@ -45,7 +46,7 @@ pub(crate) async fn create(
     // The creator is the only member so far.
     invite(&session, &discussion, others, 1).await?;
     call_naming(&session, &discussion.key, &discussion.name, requests).await?;
-    Ok(Response::Created(target))
+    Ok(Response::Fields(json!({ "target": target })))
 }
 
 /// Changes a discussion. The only change that a user can make to a group is to leave it.

@@ -1,14 +1,24 @@
-//! The requests of moderators: they delete messages and reactions, mute and ban users, and set the slow mode.
+//! Reports, and the requests of moderators, who delete messages and reactions, mute and ban users, and set
+//! the slow mode.
 //!
 //! In a chatroom, the scope of a token makes a user a moderator. In a hosted group, the user's role does. The
 //! requests use the same actions of the hub as the server API.
 
-pub(super) mod reports;
+mod reports;
 
-use super::{contacts::Asker, fields::PAGE_BYTES, rooms};
+use super::{
+    Result,
+    contacts::Asker,
+    cost::Price,
+    fields::{PAGE_BYTES, supported},
+    rooms,
+    tasks::{self, Converted},
+    texts::Texts,
+    topics::{Topic, may_read},
+};
 use crate::{
     protocol::{
-        Moderation, Response,
+        Moderation, ModerationRequest, Response,
         errors::{ClientError, Code},
     },
     session::Session,
@@ -19,16 +29,59 @@ use hongyan_core::{
     model::{Conversation, Kind, Message, MessageId, Timestamp},
     read,
     replica::{Answer, Refused, Request},
+    rights::{Action, Rights},
 };
 use hongyan_hub::{Deleter, RoomSettings};
 use serde_json::json;
 use std::{sync::Arc, time::Duration};
 
-type Result<T = Response, E = ClientError> = std::result::Result<T, E>;
-
 const DONE: Result = Ok(Response::Answer(Answer::Done));
 /// Users in a page of mutes and bans. Each needs at most about 500 bytes.
 const PENALTIES_PAGE: usize = PAGE_BYTES / 512;
+
+impl Topic for ModerationRequest {
+    fn allows(&self, rights: &Rights) -> Result<(), Refused> {
+        match self {
+            Self::Moderate(Conversation { kind: Kind::Chatroom, target }, _) => {
+                rights.check(Action::ModerateRoom(target))
+            }
+            Self::Moderate(..) => rights.check(Action::Groups),
+            Self::Report { conversation, .. } => {
+                may_read(rights, conversation).and_then(|()| rights.check(Action::BlockOrReport))
+            }
+            Self::ReportUser { .. } => rights.check(Action::BlockOrReport),
+        }
+    }
+
+    fn price(&self) -> Price {
+        let change = Price::items(3).protective().despite_backlog();
+        match self {
+            Self::Moderate(_, Moderation::Penalties(_)) => Price::default(),
+            Self::Moderate(..) => change,
+            Self::Report { reason, .. } | Self::ReportUser { reason, .. } => change.with_bytes(reason.len()),
+        }
+    }
+
+    fn texts(&mut self) -> Texts<'_> {
+        match self {
+            // Only operators and the back end read the reason of a report.
+            Self::Moderate(..) | Self::Report { .. } | Self::ReportUser { .. } => Texts::default(),
+        }
+    }
+
+    fn convert(self, session: &Arc<Session>, r: u64) -> Converted {
+        let asking = session.clone();
+        match self {
+            Self::Moderate(within, action) => tasks::read(session, r, moderate(asking, within, action)),
+            Self::Report { conversation, id, reason } => {
+                tasks::read(session, r, reports::of_message(asking, supported(conversation)?, id, reason))
+            }
+            Self::ReportUser { user, reason } => {
+                tasks::read(session, r, reports::of_person(asking, user, reason))
+            }
+        }
+    }
+}
 
 /// A chatroom or hosted group in which a session acts as a moderator.
 struct Moderated {
@@ -38,12 +91,8 @@ struct Moderated {
     asker: Option<Asker>,
 }
 
-/// Carries out the request of a moderator. `rights` has checked the scope of a chatroom's moderator.
-pub(super) async fn moderate(
-    session: Arc<Session>,
-    conversation: Conversation,
-    action: Moderation,
-) -> Result {
+/// Carries out the request of a moderator. `allows` has checked the scope of a chatroom's moderator.
+async fn moderate(session: Arc<Session>, conversation: Conversation, action: Moderation) -> Result {
     let moderated = Moderated::new(session, &conversation)?;
     // A session without a scope outlives the revocation of its token, but must not moderate then.
     moderated.session.check_token().await?;
@@ -198,7 +247,7 @@ impl Moderated {
 }
 
 /// A message that the session's user can read.
-pub(super) async fn readable_message(
+async fn readable_message(
     session: &Session,
     conversation: &Conversation,
     id: MessageId,

@@ -7,7 +7,7 @@ use crate::{
         Response,
         errors::{ClientError, Code},
     },
-    requests::rooms,
+    requests::{Result, rooms},
     session::{Session, registration::Occasion},
 };
 use hongyan_config::webhooks;
@@ -19,9 +19,7 @@ use hongyan_core::{
 };
 use std::sync::Arc;
 
-type Result<T = Response> = std::result::Result<T, ClientError>;
-
-pub(crate) async fn of_message(
+pub(super) async fn of_message(
     session: Arc<Session>,
     conversation: Conversation,
     id: MessageId,
@@ -37,7 +35,7 @@ pub(crate) async fn of_message(
     store(&session, filed, |webhooks| !webhooks.reports.is_empty()).await
 }
 
-pub(crate) async fn of_person(session: Arc<Session>, id: Arc<str>, reason: Arc<str>) -> Result {
+pub(super) async fn of_person(session: Arc<Session>, id: Arc<str>, reason: Arc<str>) -> Result {
     check(&session, &reason)?;
     let user = session.client.user.clone();
     let now = session.hub.now();
@@ -65,7 +63,7 @@ fn check(session: &Session, reason: &str) -> Result<()> {
 /// kind.
 async fn store(
     session: &Session,
-    filed: std::result::Result<Filed, Refused>,
+    filed: Result<Filed, Refused>,
     has_webhook: fn(&webhooks::Settings) -> bool,
 ) -> Result {
     let filed = filed.map_err(|why| ClientError::from(&why))?;

@@ -3,15 +3,24 @@
 //! A session *enters* a room, and then gets its messages. A restricted room lets a session enter only if its
 //! token names it.
 
-pub(super) mod attributes;
+mod attributes;
 
+use super::{
+    Result,
+    cost::Price,
+    fields::{PageSizes, page_size_or_zero},
+    tasks::{self, Converted},
+    texts::{Text, Texts},
+    topics::{Topic, all},
+};
 use crate::{
     protocol::{
-        Response,
+        Response, RoomRequest,
         errors::{ClientError, Code},
     },
     session::Session,
 };
+use attributes::SetAttribute;
 use hongyan_core::{
     log::{GroupKey, GroupSetting, MemberSetting},
     model::{Conversation, Kind, MessageId, Timestamp, UserId, UserKey},
@@ -20,7 +29,7 @@ use hongyan_core::{
         restrictions::{self, Reason, Restriction},
     },
     replica::{Answer, MAX_ROOMS, Refused, Request, TOO_MANY_ROOMS},
-    rights::{Action, Rule},
+    rights::{Action, Rights, Rule},
     store::StoreError,
 };
 use std::{sync::Arc, time::Duration};
@@ -28,7 +37,62 @@ use std::{sync::Arc, time::Duration};
 /// Soft limit for the size of the messages that a new member gets, in bytes.
 const MESSAGE_BYTES: usize = 256 << 10;
 
-type Result<T = Response, E = ClientError> = std::result::Result<T, E>;
+const ROOM_MESSAGES_PAGE: PageSizes = PageSizes { default: 10, max: 50 };
+const ROOM_MEMBERS_PAGE: PageSizes = PageSizes { default: 20, max: 500 };
+
+impl Topic for RoomRequest {
+    fn allows(&self, rights: &Rights) -> Result<(), Refused> {
+        match self {
+            Self::Enter { room, .. } | Self::Info { room, .. } => rights.check(Action::ReadRoom(room)),
+            Self::Leave(_) => Ok(()),
+            Self::SetAttribute { room, .. } => {
+                all(rights, &[Action::Write(Kind::Chatroom, room), Action::Guarded(Rule::RoomAttributes)])
+            }
+        }
+    }
+
+    fn price(&self) -> Price {
+        match self {
+            // Entering stores nothing, but causes an event.
+            Self::Enter { .. } => Price::rate(Price::items(1).cost).seen().despite_backlog(),
+            Self::Leave(_) | Self::Info { .. } => Price::default(),
+            Self::SetAttribute { key, value, .. } => {
+                Price::items(1).with_bytes(key.len() + value.as_deref().map_or(0, str::len)).seen()
+            }
+        }
+    }
+
+    fn texts(&mut self) -> Texts<'_> {
+        match self {
+            Self::SetAttribute { room, key, value: Some(value), .. } => {
+                let room = Conversation { kind: Kind::Chatroom, target: room.clone() };
+                (Some(room), vec![Text::Key(key), Text::Plain("hongyan:attribute", value)])
+            }
+            Self::SetAttribute { value: None, .. }
+            | Self::Enter { .. }
+            | Self::Leave(_)
+            | Self::Info { .. } => Texts::default(),
+        }
+    }
+
+    fn convert(self, session: &Arc<Session>, r: u64) -> Converted {
+        match self {
+            Self::Enter { room, count, create } => {
+                let count = page_size_or_zero(count, ROOM_MESSAGES_PAGE)?;
+                tasks::read(session, r, enter(session.clone(), room, count, create))
+            }
+            Self::Leave(room) => tasks::read(session, r, leave(session.clone(), room)),
+            Self::Info { room, limit, newest } => {
+                let limit = page_size_or_zero(limit, ROOM_MEMBERS_PAGE)?;
+                tasks::read(session, r, info(session.clone(), room, limit, newest))
+            }
+            Self::SetAttribute { room, key, value, force, auto_delete } => {
+                let change = SetAttribute { key, value, force, auto_delete };
+                tasks::read(session, r, attributes::set(session.clone(), room, change))
+            }
+        }
+    }
+}
 
 fn key(session: &Session, room: &str) -> Result<GroupKey> {
     let key = session.client.user.sibling(room).map_err(|bad| ClientError::field("target", bad))?;
@@ -191,7 +255,7 @@ async fn open(session: &Session, room: &GroupKey) -> Result<()> {
 ///
 /// The steps: check the admission, create the room if necessary, enter it, check the admission again, and
 /// read the response.
-pub(crate) async fn enter(session: Arc<Session>, room: Arc<str>, count: usize, create: bool) -> Result {
+async fn enter(session: Arc<Session>, room: Arc<str>, count: usize, create: bool) -> Result {
     let user = &session.client.user;
     let key = key(&session, &room)?;
     let first = Admission::load(&session, &key).await?;
@@ -251,7 +315,7 @@ fn newest_messages(
     }
 }
 
-pub(crate) async fn leave(session: Arc<Session>, room: Arc<str>) -> Result {
+async fn leave(session: Arc<Session>, room: Arc<str>) -> Result {
     let key = key(&session, &room)?;
     call(&session, Request::LeaveRoom(session.id, key)).await.map(Response::Answer)
 }
@@ -265,7 +329,7 @@ async fn check_member(session: &Session, key: &GroupKey) -> Result<()> {
     }
 }
 
-pub(crate) async fn info(session: Arc<Session>, room: Arc<str>, limit: usize, newest: bool) -> Result {
+async fn info(session: Arc<Session>, room: Arc<str>, limit: usize, newest: bool) -> Result {
     let key = key(&session, &room)?;
     check_member(&session, &key).await?;
     check_readable(&session, &key.named()).await?;

@@ -5,7 +5,7 @@ use crate::{
         Response,
         errors::{ClientError, Code},
     },
-    requests::strangers,
+    requests::{Result, strangers},
     session::Session,
 };
 use hongyan_core::{
@@ -15,14 +15,13 @@ use hongyan_core::{
     read::{self, FindFrom, acquaintances::Tie},
     replica::{Answer, Request},
 };
+use serde_json::json;
 use std::sync::Arc;
 
 /// Maximum number of users that a user can block.
 const MAX_BLOCKS: usize = 3_000;
 /// When a client should repeat a request for which the hub's queue had no room.
 const BUSY_RETRY_MS: u64 = 200;
-
-type Result<T = Response, E = ClientError> = std::result::Result<T, E>;
 
 /// Whether a user is added to the list of blocked users, or removed from it.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -48,11 +47,12 @@ pub(crate) async fn set_blocked(session: Arc<Session>, other: Arc<str>, blocking
 }
 
 pub(crate) async fn blocks(session: Arc<Session>) -> Result {
-    Ok(Response::Blocks(blocked_users(&session, None).await?))
+    Ok(Response::Fields(json!({ "users": blocked_users(&session, None).await? })))
 }
 
 pub(crate) async fn is_blocked(session: Arc<Session>, other: Arc<str>) -> Result {
-    Ok(Response::IsBlocked(blocked_users(&session, Some(&other)).await?.contains(&other)))
+    let blocked = blocked_users(&session, Some(&other)).await?.contains(&other);
+    Ok(Response::Fields(json!({ "blocked": blocked })))
 }
 
 /// The users whom the session's user has blocked. Checks first that `other` is a valid id.
