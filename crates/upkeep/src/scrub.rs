@@ -1,7 +1,7 @@
 //! Reads the store and the search index to find damage before a user does: every `store.scrub`, and for
 //! `hongyan verify`.
 //!
-//! The findings and the progress are kept in a [`Record`]. A node with a database has no files of the store,
+//! The findings and the progress are kept in a [`State`]. A node with a database has no files of the store,
 //! so its scrub reads only the search index.
 //!
 //! A `Pace` slows reading down with pauses, and counts the bytes. Dropping its guard (`_stop`) ends the
@@ -13,7 +13,7 @@
 use super::{PAUSE_FACTOR, blocking, derivation, inventory::Inventory, metrics::Metrics, now, refill};
 use crate::{
     Incomplete, Services, Storage,
-    decisions::scrub::{self as decisions, Record, Tables},
+    decisions::scrub::{self as decisions, State, Tables},
     status::{Progress, ScrubStatus},
 };
 use hongyan_backup::Damage;
@@ -62,7 +62,7 @@ pub struct Scrub {
     config: Config,
     /// The directory of the store, or the data directory of a node with a database.
     directory: PathBuf,
-    /// Where the record is saved.
+    /// Where the state is saved.
     file: PathBuf,
     services: Arc<Services>,
     /// `None` on a node with a database.
@@ -73,10 +73,10 @@ pub struct Scrub {
     inventory: Arc<Inventory>,
     metrics: Arc<Metrics>,
     is_refilling: AtomicBool,
-    record: Mutex<Record>,
-    /// The record as it is on disk. This lock is held during a write, so that the status, which locks only
-    /// `record`, does not wait for the disk.
-    saved: Mutex<Record>,
+    state: Mutex<State>,
+    /// The state as it is on disk. This lock is held during a write, so that the status, which locks only
+    /// `state`, does not wait for the disk.
+    saved: Mutex<State>,
     job: PeriodicJob,
     verifying: Mutex<Verification>,
     /// Ends the node, and starts it again.
@@ -97,8 +97,8 @@ impl Scrub {
         let directory = if store.is_some() { config.store_directory() } else { config.data.clone() };
         let data = config.data_directory();
         let file = if store.is_some() { data.store().scrub() } else { data.scrub() };
-        // Without a record, a scrub is due and finds the damage again.
-        let record: Record = serde_json::from_slice(&fs::read(&file).unwrap_or_default()).unwrap_or_default();
+        // Without a saved state, a scrub is due and finds the damage again.
+        let state: State = serde_json::from_slice(&fs::read(&file).unwrap_or_default()).unwrap_or_default();
 
         let this = Self {
             config: config.clone(),
@@ -109,8 +109,8 @@ impl Scrub {
             incomplete: incomplete.clone(),
             inventory: inventory.clone(),
             metrics: metrics.clone(),
-            saved: Mutex::new(record.clone()),
-            record: Mutex::new(record),
+            saved: Mutex::new(state.clone()),
+            state: Mutex::new(state),
             is_refilling: AtomicBool::new(false),
             job: services.hub.jobs().register("scrub").lasting(config.store.scrub.max(LONGEST_SCRUB)),
             verifying: Mutex::default(),
@@ -122,7 +122,7 @@ impl Scrub {
 
     /// Whether a file of the store is known to be damaged.
     pub fn is_damaged(&self) -> bool {
-        !self.record.lock().damage.is_empty()
+        !self.state.lock().damage.is_empty()
     }
 
     /// Whether a refill is unfinished: the node still has the old store that it is replacing.
@@ -134,15 +134,15 @@ impl Scrub {
     pub fn status(&self) -> ScrubStatus {
         let Verification { pace, total } = self.verifying.lock().clone();
         let verifying = pace.upgrade().map(|pace| Progress { bytes: pace.bytes(), total });
-        ScrubStatus { finished: self.record.lock().finished, verifying }
+        ScrubStatus { finished: self.state.lock().finished, verifying }
     }
 
     fn damage(&self) -> Vec<Damage> {
-        self.record.lock().damage_in(&self.directory)
+        self.state.lock().damage_in(&self.directory)
     }
 
     pub(super) fn problems(&self) -> Vec<String> {
-        self.record.lock().problems(&self.config.node, &self.directory)
+        self.state.lock().problems(&self.config.node, &self.directory)
     }
 
     /// Updates the metrics, and what other nodes are told.
@@ -150,43 +150,43 @@ impl Scrub {
         self.update(|_| {});
     }
 
-    /// Changes the record, and publishes it. Blocks to save it, if it differs from the one on disk.
-    fn update(&self, change: impl FnOnce(&mut Record)) {
+    /// Changes the state, and publishes it. Blocks to save it, if it differs from the one on disk.
+    fn update(&self, change: impl FnOnce(&mut State)) {
         let mut saved = self.saved.lock();
-        let mut record = self.record.lock().clone();
-        change(&mut record);
+        let mut state = self.state.lock().clone();
+        change(&mut state);
 
-        // The record is saved first, so that a finding that was reported survives a crash.
-        if *saved != record {
-            match self.save(&record) {
-                Ok(()) => saved.clone_from(&record),
+        // The state is saved first, so that a finding that was reported survives a crash.
+        if *saved != state {
+            match self.save(&state) {
+                Ok(()) => saved.clone_from(&state),
                 Err(error) => tracing::debug!(target: LOG, %error, "cannot store the progress of the scrub"),
             }
         }
-        self.record.lock().clone_from(&record);
+        self.state.lock().clone_from(&state);
 
-        let has_failed = record.failed_read.is_some() || self.job.status().error.is_some();
+        let has_failed = state.failed_read.is_some() || self.job.status().error.is_some();
         let is_refilling = refill::is_refilling(&self.config);
         self.is_refilling.store(is_refilling, Ordering::Relaxed);
 
-        let damaged = record.damage.len() + usize::from(self.inventory.problem().is_some());
+        let damaged = state.damage.len() + usize::from(self.inventory.problem().is_some());
         // A failed check and an unfinished refill name no file, but make the metric at least 1.
         self.metrics.damaged.set(damaged.max((has_failed || is_refilling).into()) as i64);
-        self.metrics.scrubbed.set(record.finished.unwrap_or_default() as i64);
-        self.incomplete.set_damaged(!record.damage.is_empty() || is_refilling);
+        self.metrics.scrubbed.set(state.finished.unwrap_or_default() as i64);
+        self.incomplete.set_damaged(!state.damage.is_empty() || is_refilling);
     }
 
-    fn save(&self, record: &Record) -> io::Result<()> {
-        disk::replace(&self.file, &serde_json::to_vec(record)?)
+    fn save(&self, state: &State) -> io::Result<()> {
+        disk::replace(&self.file, &serde_json::to_vec(state)?)
     }
 
-    /// The path as the record has it: relative to the directory of the store.
+    /// The path as the state has it: relative to the directory of the store.
     fn relative_path(&self, path: &Path) -> PathBuf {
         path.strip_prefix(&self.directory).unwrap_or(path).into()
     }
 
-    fn add_damage(&self, record: &mut Record, Damage { file, what }: Damage) {
-        if record.damage.insert(self.relative_path(&file), what.clone()).is_none() {
+    fn add_damage(&self, state: &mut State, Damage { file, what }: Damage) {
+        if state.damage.insert(self.relative_path(&file), what.clone()).is_none() {
             tracing::error!(
                 target: LOG,
                 file = %file.display(),
@@ -200,7 +200,7 @@ impl Scrub {
     /// Blocks.
     fn check_store(&self, which: Tables, pace: &Pace) -> anyhow::Result<()> {
         let Some(store) = &self.store else { return Ok(()) };
-        let record_at_start = self.record.lock().clone();
+        let state_at_start = self.state.lock().clone();
 
         let mut structural_damage = store.verify_structure()?;
         if !structural_damage.is_empty() {
@@ -220,23 +220,23 @@ impl Scrub {
         // damaged table stays recorded until it is read again.
         let tables: BTreeMap<_, Table> =
             store.tables().into_iter().map(|table| (self.relative_path(&table.path), table)).collect();
-        self.update(|record| {
-            record.damage.retain(|name, _| {
+        self.update(|state| {
+            state.damage.retain(|name, _| {
                 tables.contains_key(name)
                     || structural_damage.iter().any(|damage| self.relative_path(&damage.file) == *name)
             });
-            structural_damage.into_iter().for_each(|damage| self.add_damage(record, damage));
+            structural_damage.into_iter().for_each(|damage| self.add_damage(state, damage));
         });
 
-        for (name, table) in tables.into_iter().filter(|(name, _)| record_at_start.selects(which, name)) {
+        for (name, table) in tables.into_iter().filter(|(name, _)| state_at_start.selects(which, name)) {
             let damage = table.verify(pace)?;
-            self.update(|record| {
+            self.update(|state| {
                 match damage {
-                    Some(damage) => self.add_damage(record, damage),
-                    None => drop(record.damage.remove(&name)),
+                    Some(damage) => self.add_damage(state, damage),
+                    None => drop(state.damage.remove(&name)),
                 }
                 if which == Tables::Remaining {
-                    record.reached = Some(name);
+                    state.reached = Some(name);
                 }
             });
         }
@@ -246,11 +246,11 @@ impl Scrub {
     /// Reads the store and the index to their end. Returns the damaged files of the index. Blocks.
     fn scrub(&self, which: Tables, pace: &Pace) -> anyhow::Result<Vec<PathBuf>> {
         // A scrub is whole unless it resumes an interrupted one. Only a whole one clears `failed_read`.
-        let is_whole = which == Tables::All || self.record.lock().reached.is_none();
+        let is_whole = which == Tables::All || self.state.lock().reached.is_none();
         self.check_store(which, pace)?;
         let index_files = self.services.search.verify(pace)?;
         self.job.recover();
-        self.update(|record| record.finish(now(), is_whole));
+        self.update(|state| state.finish(now(), is_whole));
         Ok(index_files)
     }
 
@@ -307,7 +307,7 @@ impl Scrub {
     async fn follow_damage(self: &Arc<Self>) {
         let Some(store) = &self.store else { return };
         let (pace, _stop) = Pace::guarded(PAUSE_FACTOR);
-        let state = (self.clone(), pace);
+        let shared = (self.clone(), pace);
         let mut next_check = Instant::now();
         loop {
             let read_damage = store.take_damage();
@@ -315,9 +315,9 @@ impl Scrub {
             let is_verifying = self.verifying.lock().pace.strong_count() > 0;
             let is_due = self.is_damaged() && Instant::now() >= next_check && !is_verifying;
             if is_due || !read_damage.is_empty() {
-                let work = blocking(&state, move |(this, pace)| {
-                    this.update(|record| {
-                        read_damage.into_iter().for_each(|damage| this.add_read_damage(record, damage));
+                let work = blocking(&shared, move |(this, pace)| {
+                    this.update(|state| {
+                        read_damage.into_iter().for_each(|damage| this.add_read_damage(state, damage));
                     });
                     if is_due { this.check_store(Tables::Damaged, &pace) } else { Ok(()) }
                 });
@@ -353,9 +353,9 @@ impl Scrub {
     /// Checks the journals as soon as one seems lost, while its content is still in memory.
     async fn watch_journals(self: &Arc<Self>) {
         let Some(store) = &self.store else { return };
-        let state = (store.clone(), Arc::new(Mutex::default()));
+        let shared = (store.clone(), Arc::new(Mutex::default()));
         loop {
-            let is_missing = blocking(&state, |(store, sizes)| {
+            let is_missing = blocking(&shared, |(store, sizes)| {
                 anyhow::Ok(store.probe_for_lost_journal(&mut sizes.lock()))
             });
             if is_missing.await.unwrap_or_default() {
@@ -366,11 +366,11 @@ impl Scrub {
     }
 
     /// Records the damage that a read has met. If the engine cannot name a file, it names the directory.
-    fn add_read_damage(&self, record: &mut Record, damage: Damage) {
+    fn add_read_damage(&self, state: &mut State, damage: Damage) {
         if damage.file.is_dir() {
-            record.failed_read = Some(damage.what);
+            state.failed_read = Some(damage.what);
         } else {
-            self.add_damage(record, damage);
+            self.add_damage(state, damage);
         }
     }
 
@@ -379,19 +379,19 @@ impl Scrub {
     async fn scrub_when_due(self: &Arc<Self>) {
         let every = self.config.store.scrub;
         let (pace, _stop) = Pace::guarded(SCRUB_PAUSE_FACTOR);
-        let state = (self.clone(), pace);
+        let shared = (self.clone(), pace);
 
         let mut pause = decisions::pause(START_DELAY, every);
         loop {
             let run = self.job.due(pause).await;
             pause = decisions::pause(RETRY_INTERVAL, every);
 
-            let is_due = self.record.lock().is_due(every, now());
+            let is_due = self.state.lock().is_due(every, now());
             if !is_due && !run.is_requested() {
                 continue;
             }
 
-            let result = blocking(&state, |(this, pace)| this.scrub(Tables::Remaining, &pace)).await;
+            let result = blocking(&shared, |(this, pace)| this.scrub(Tables::Remaining, &pace)).await;
             if let Err(error) = &result {
                 tracing::error!(
                     target: LOG,

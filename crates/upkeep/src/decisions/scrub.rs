@@ -19,7 +19,7 @@ const MIN_PAUSE: Duration = Duration::from_secs(1);
 /// The content of `scrub.json`. It is in the store's directory, so a new store has a new one. Its paths are
 /// relative to that directory.
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
-pub struct Record {
+pub struct State {
     /// When the last scrub ended, in seconds since 1970.
     pub finished: Option<u64>,
     /// The last table that the current scrub has read. `None` between two scrubs.
@@ -40,7 +40,7 @@ pub enum Tables {
     None,
 }
 
-impl Record {
+impl State {
     /// `every` is `store.scrub`, where zero turns regular scrubs off. `now` is in seconds since 1970.
     pub fn is_due(&self, every: Duration, now: u64) -> bool {
         if self.failed_read.is_some() {
@@ -133,43 +133,43 @@ mod tests {
 
     const EVERY: Duration = Duration::from_secs(100);
 
-    fn finished(at: u64) -> Record {
-        Record { finished: Some(at), ..Record::default() }
+    fn finished(at: u64) -> State {
+        State { finished: Some(at), ..State::default() }
     }
 
     #[test]
     fn a_scrub_is_due_after_its_period_even_if_the_clock_was_set_back() {
-        assert!(Record::default().is_due(EVERY, 1_000));
+        assert!(State::default().is_due(EVERY, 1_000));
         assert!(!finished(1_000).is_due(EVERY, 1_099));
         assert!(finished(1_000).is_due(EVERY, 1_100));
         assert!(finished(1_000).is_due(EVERY, 900));
-        assert!(!Record::default().is_due(Duration::ZERO, 1_000));
+        assert!(!State::default().is_due(Duration::ZERO, 1_000));
     }
 
     #[test]
     fn an_interrupted_scrub_continues_after_its_last_table() {
-        let record = Record { reached: Some("tables/4".into()), ..finished(1_000) };
-        assert!(record.is_due(EVERY, 1_001));
+        let state = State { reached: Some("tables/4".into()), ..finished(1_000) };
+        assert!(state.is_due(EVERY, 1_001));
 
-        let is_read = |table: &str| record.selects(Tables::Remaining, Path::new(table));
+        let is_read = |table: &str| state.selects(Tables::Remaining, Path::new(table));
         assert_eq!(["tables/3", "tables/4", "tables/5"].map(is_read), [false, false, true]);
         assert!(finished(1_000).selects(Tables::Remaining, Path::new("tables/3")));
     }
 
     #[test]
     fn a_failed_read_causes_scrubs_until_a_whole_one_has_ended() {
-        let mut record = Record { failed_read: Some("I/O error".into()), ..finished(1_000) };
-        record.finish(1_001, false);
-        assert!(record.is_due(Duration::ZERO, 1_002), "even if regular scrubs are off");
+        let mut state = State { failed_read: Some("I/O error".into()), ..finished(1_000) };
+        state.finish(1_001, false);
+        assert!(state.is_due(Duration::ZERO, 1_002), "even if regular scrubs are off");
 
-        record.finish(1_003, true);
-        assert!(!record.is_due(EVERY, 1_004));
+        state.finish(1_003, true);
+        assert!(!state.is_due(EVERY, 1_004));
     }
 
     #[test]
     fn the_status_names_five_damaged_files_and_counts_the_rest() {
         let damage = (1..=7).map(|table| (PathBuf::from(table.to_string()), "bad".to_owned())).collect();
-        let problems = Record { damage, ..Record::default() }.problems("east", Path::new("/db"));
+        let problems = State { damage, ..State::default() }.problems("east", Path::new("/db"));
 
         assert_eq!(problems.len(), 6);
         assert_eq!(problems[0], "east has a damaged file: /db/1: bad. See docs/damage.md");
