@@ -48,7 +48,7 @@ mod watch;
 
 pub use actions::{Deleted, Deleter, MAX_SLOW_MODE, Preparation, Prepared, RoomSettings};
 pub use app_cache::AppCache;
-pub use contacts::{Author, EventListener};
+pub use contacts::{EventListener, Initiator};
 pub use driver::DriverEnd;
 pub use peers::{Links, PeerEvent, Unsent, fuzz_chunk, read_chunk};
 pub use port::{Encoded, Port};

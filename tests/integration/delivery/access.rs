@@ -86,8 +86,8 @@ async fn the_recall_of_an_unknown_message_or_one_of_a_dismissed_group_has_no_exp
             node.api().post("message/recall", &[about, message].concat()).await;
         };
         let old = enter("ann").await.request(message(number, "old")).await;
-        let author = hongyan_hub::Author::silent(user("club").app());
-        node.hub.dismiss(&author, &GroupKey::new(kind, user("club"))).await.unwrap();
+        let initiator = hongyan_hub::Initiator::silent(user("club").app());
+        node.hub.dismiss(&initiator, &GroupKey::new(kind, user("club"))).await.unwrap();
         let mut bo = enter("bo").await;
         // The second one may have been for some members, at another node.
         for id in [old["id"].as_str().unwrap(), "01HF7YAT000000000000000000"] {
@@ -123,7 +123,10 @@ async fn a_group_that_is_created_again_starts_empty() {
     node.api().post("group/user/gag/add", &[CLUB, ("userId", "bo"), ("minute", "0")]).await;
     node.api().post("group/ban/add", &[CLUB]).await;
     node.hub
-        .dismiss(&hongyan_hub::Author::silent(user("club").app()), &GroupKey::new(Kind::Group, user("club")))
+        .dismiss(
+            &hongyan_hub::Initiator::silent(user("club").app()),
+            &GroupKey::new(Kind::Group, user("club")),
+        )
         .await
         .unwrap();
     join(&node, &["ann", "bo", "di"]).await;
@@ -141,9 +144,9 @@ async fn a_group_that_is_created_again_starts_empty() {
 async fn final_dismissals_that_arrive_together_all_keep_their_time() {
     let node = TestNode::start().await;
     join(&node, &["ann"]).await;
-    let (author, club) =
-        (hongyan_hub::Author::silent(user("club").app()), GroupKey::new(Kind::Group, user("club")));
-    futures_util::future::try_join_all((0..5).map(|_| node.hub.dismiss(&author, &club))).await.unwrap();
+    let (initiator, club) =
+        (hongyan_hub::Initiator::silent(user("club").app()), GroupKey::new(Kind::Group, user("club")));
+    futures_util::future::try_join_all((0..5).map(|_| node.hub.dismiss(&initiator, &club))).await.unwrap();
     let dismissals = node.hub.read(move |view| hongyan_core::read::dismissals(view, &club)).await.unwrap();
     assert_eq!(dismissals.finals.len(), 5);
 }
@@ -160,7 +163,7 @@ async fn a_room_that_is_created_again_starts_empty_and_a_ban_covers_its_history(
     assert_eq!(bo.error_code(json!({ "t": "history", "kind": 4, "target": "club" })).await, "not_member");
     node.hub
         .dismiss(
-            &hongyan_hub::Author::silent(user("club").app()),
+            &hongyan_hub::Initiator::silent(user("club").app()),
             &GroupKey::new(Kind::Chatroom, user("club")),
         )
         .await

@@ -289,7 +289,7 @@ pub(super) async fn add(call: &Call, Members { group, users, name }: Members) ->
         members.push(call.known_user(user).await?);
     }
 
-    call.hub.add_members(&call.author()?, &key, &members, call.parts.config.groups.max_members).await?;
+    call.hub.add_members(&call.initiator()?, &key, &members, call.parts.config.groups.max_members).await?;
     if let Some(name) = name {
         call.hub.name_group(&key, name.into()).await?;
     }
@@ -319,7 +319,7 @@ pub(super) async fn remove(
         members.push(call.offender(&key, user).await?);
     }
 
-    call.hub.remove_members(&call.author()?, &key, &members).await?;
+    call.hub.remove_members(&call.initiator()?, &key, &members).await?;
     if delete_messages {
         messages::delete_recent(call, &key, &members).await
     } else {

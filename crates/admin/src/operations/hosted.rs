@@ -20,7 +20,7 @@ use hongyan_core::{
     replica::Refused,
     store::{Result as StoreResult, ScanOrder},
 };
-use hongyan_hub::Author;
+use hongyan_hub::Initiator;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
@@ -54,10 +54,10 @@ impl Call {
         Ok((key, hosted.is_some()))
     }
 
-    /// The operator as the author of a change.
-    pub(super) fn author(&self) -> Result<Author> {
+    /// The operator as the initiator of a change.
+    pub(super) fn initiator(&self) -> Result<Initiator> {
         let app = self.settings()?;
-        Ok(Author::back_end(
+        Ok(Initiator::back_end(
             self.key(),
             app.contacts.rules(Mode::of(&self.parts.config), app.client_policy()),
         ))
@@ -69,7 +69,7 @@ impl Call {
         change: impl FnOnce(&mut Plan<'_>, &GroupKey) -> std::result::Result<(), Refused> + Send + 'static,
     ) -> Result<Done> {
         self.hub
-            .change_contacts(&self.author()?, vec![key.key.clone()], move |plan| change(plan, &key))
+            .change_contacts(&self.initiator()?, vec![key.key.clone()], move |plan| change(plan, &key))
             .await?;
         Ok(Done {})
     }
@@ -123,13 +123,13 @@ pub(super) struct Which {
 
 pub(super) async fn dismiss(call: &Call, Which { group }: Which) -> Result<Done> {
     let key = call.known_group(&group).await?;
-    call.hub.dismiss(&call.author()?, &key).await?;
+    call.hub.dismiss(&call.initiator()?, &key).await?;
     Ok(Done {})
 }
 
 pub(super) async fn clear_texts(call: &Call, Which { group }: Which) -> Result<Done> {
     let (key, _) = call.only_group(&group).await?;
-    call.hub.clear_texts(&call.author()?, &key).await?;
+    call.hub.clear_texts(&call.initiator()?, &key).await?;
     Ok(Done {})
 }
 

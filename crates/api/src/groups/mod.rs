@@ -23,7 +23,7 @@ use hongyan_core::{
     read,
     replica::Refused,
 };
-use hongyan_hub::{ActionError, Author};
+use hongyan_hub::{ActionError, Initiator};
 use serde_json::{Value, json};
 use std::sync::Arc;
 
@@ -144,8 +144,8 @@ impl Quit {
 
         // The announcement comes first, so that those who leave still get it.
         let sent = self.announcement.send(&context, &group).await?;
-        let author = Author::silent(&context.app.key);
-        context.retry(|| context.hub.remove_members(&author, &group, &self.users.0)).await?;
+        let initiator = Initiator::silent(&context.app.key);
+        context.retry(|| context.hub.remove_members(&initiator, &group, &self.users.0)).await?;
         self.deletion.run(&context, &group, &self.users.0, sent).await
     }
 }
@@ -172,8 +172,8 @@ impl Dismiss {
         let group = context.only_group(self.group).await?;
 
         let sent = self.announcement.send(&context, &group).await?;
-        let author = Author::silent(&context.app.key);
-        context.retry(|| context.hub.dismiss(&author, &group)).await?;
+        let initiator = Initiator::silent(&context.app.key);
+        context.retry(|| context.hub.dismiss(&initiator, &group)).await?;
         if self.removes_conversation == Some(true) {
             context.retry(|| context.hub.remove_conversation(&group)).await?;
         }
@@ -343,8 +343,8 @@ impl Context {
             max.map(|max| max.0 as usize).filter(|max| (1..self.options.max_members).contains(max));
         let max = own_limit.unwrap_or(self.options.max_members);
 
-        let author = Author::silent(&self.app.key);
-        let members = match self.retry(|| self.hub.add_members(&author, group, users, max)).await {
+        let initiator = Initiator::silent(&self.app.key);
+        let members = match self.retry(|| self.hub.add_members(&initiator, group, users, max)).await {
             // Name the parameter whose limit was reached, instead of the node's setting.
             Err(ActionError::Refused(Refused::Full { .. }))
                 if own_limit.is_some() && group.kind == Kind::Group =>

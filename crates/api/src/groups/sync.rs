@@ -18,7 +18,7 @@ use hongyan_core::{
     replica::{MemberChange, Refused},
     store::StoreError,
 };
-use hongyan_hub::Author;
+use hongyan_hub::Initiator;
 use std::{collections::BTreeSet, slice, sync::Arc};
 
 /// Changes that are written at a time.
@@ -134,10 +134,12 @@ impl Plan {
             context.set(names.to_vec()).await?;
         }
 
-        let author = Author::silent(&context.app.key);
+        let initiator = Initiator::silent(&context.app.key);
         for (groups, change) in [(self.joins, MemberChange::Join), (self.leaves, MemberChange::Leave)] {
             for page in groups.chunks(PAGE) {
-                context.retry(|| context.hub.change_members(&author, page.to_vec(), users, change)).await?;
+                context
+                    .retry(|| context.hub.change_members(&initiator, page.to_vec(), users, change))
+                    .await?;
             }
         }
         Ok(Fields::none())

@@ -23,7 +23,7 @@ use hongyan_core::{
     replica::Refused,
     store::ScanOrder,
 };
-use hongyan_hub::{ActionError, Author};
+use hongyan_hub::{ActionError, Initiator};
 use serde_json::Value;
 use std::{collections::HashSet, sync::Arc};
 
@@ -135,12 +135,12 @@ impl Context {
         concerned: Vec<UserKey>,
         change: impl Fn(&mut Plan<'_>) -> Result<T, Refused> + Send + Sync + 'static,
     ) -> Result<T, ApiError> {
-        let author = Author::back_end(&self.app.key, self.contact_rules()?);
+        let initiator = Initiator::back_end(&self.app.key, self.contact_rules()?);
         let change = Arc::new(change);
         let attempt = || async {
             let change = change.clone();
             self.hub
-                .change_contacts(&author, concerned.clone(), move |plan| change(plan))
+                .change_contacts(&initiator, concerned.clone(), move |plan| change(plan))
                 .await
                 .map_err(ActionError::from)
         };

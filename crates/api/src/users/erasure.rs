@@ -20,7 +20,7 @@ use hongyan_core::{
     replica::{Refused, Request},
     store::{GroupOf, Result as StoreResult, Scan, Seq, StoreError, UserErasure, has_complete_lists},
 };
-use hongyan_hub::{ActionError, Author, Hub, follow};
+use hongyan_hub::{ActionError, Hub, Initiator, follow};
 use hongyan_interfaces::files::FileStore;
 use serde::de::IgnoredAny;
 use std::{collections::BTreeSet, sync::Arc, time::Duration};
@@ -124,9 +124,9 @@ impl Erasure {
     /// Removes what the erasure does not hide by itself.
     async fn remove_data(&self, user: &UserKey) -> Result<(), ActionError> {
         // A friendship also has a record of the friend, which is not among the user's own facts.
-        let author = Author::back_end(user.app(), Rules::default());
+        let initiator = Initiator::back_end(user.app(), Rules::default());
         let erased = user.clone();
-        self.hub.change_contacts(&author, vec![], move |plan| plan.clear_friends(&erased)).await?;
+        self.hub.change_contacts(&initiator, vec![], move |plan| plan.clear_friends(&erased)).await?;
 
         let key = user.clone();
         let traces = self.hub.read(move |view| Traces::read(view, &key)).await?;

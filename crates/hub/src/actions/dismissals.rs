@@ -12,7 +12,7 @@
 //! Completion removes only members who joined before a dismissal, and dates each leave at that dismissal. Any
 //! node can therefore repeat it later without harm to a new group with the same id.
 
-use crate::{ActionError, Author, Changed, Hub};
+use crate::{ActionError, Changed, Hub, Initiator};
 use hongyan_core::{
     contacts::groups::{self, Group},
     discussion::Requests,
@@ -46,10 +46,10 @@ fn pending_key(group: &GroupKey) -> FactKey {
 impl Hub {
     /// Dismisses a group or a discussion. A later one with the same id has none of its members, settings and
     /// messages.
-    pub async fn dismiss(&self, author: &Author, group: &GroupKey) -> Result<(), ActionError> {
+    pub async fn dismiss(&self, initiator: &Initiator, group: &GroupKey) -> Result<(), ActionError> {
         if group.kind == Kind::Group && self.is_hosted(group).await? {
             let key = group.clone();
-            self.change_contacts(author, vec![group.key.clone()], move |plan| plan.dismiss_group(&key))
+            self.change_contacts(initiator, vec![group.key.clone()], move |plan| plan.dismiss_group(&key))
                 .await?;
             return Ok(());
         }

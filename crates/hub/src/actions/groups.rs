@@ -2,7 +2,7 @@
 //!
 //! After a change of a hosted group, its members get a hint.
 
-use crate::{ActionError, Author, Hub};
+use crate::{ActionError, Hub, Initiator};
 use hongyan_core::{
     contacts::groups::{Edit, Group, TextField},
     discussion::Requests,
@@ -90,10 +90,10 @@ impl Hub {
 
     /// Removes the introduction, the announcement and the picture of a hosted group, and recalls the notices
     /// of all its announcements.
-    pub async fn clear_texts(&self, author: &Author, group: &GroupKey) -> Result<(), ActionError> {
+    pub async fn clear_texts(&self, initiator: &Initiator, group: &GroupKey) -> Result<(), ActionError> {
         let edit = Edit { texts: TextField::ALL.map(|field| (field, "".into())).into(), ..Edit::default() };
         let key = group.clone();
-        self.change_contacts(author, vec![group.key.clone()], move |plan| plan.edit_group(&key, &edit))
+        self.change_contacts(initiator, vec![group.key.clone()], move |plan| plan.edit_group(&key, &edit))
             .await?;
 
         let mut next = Some(MessageId::MAX);

@@ -5,7 +5,7 @@
 //! write lock, counts the members again, and runs alone.
 
 use super::members::is_discussion;
-use crate::{ActionError, Author, Hub};
+use crate::{ActionError, Hub, Initiator};
 use hongyan_core::{
     log::GroupKey,
     model::UserKey,
@@ -75,7 +75,7 @@ impl Hub {
     /// Calls at different nodes can together exceed `max`.
     pub async fn add_members(
         &self,
-        author: &Author,
+        initiator: &Initiator,
         group: &GroupKey,
         users: &[UserKey],
         max: usize,
@@ -88,7 +88,7 @@ impl Hub {
 
         let (_reserved, count) = self.reserve(group, users, max).await?;
         let members = check_room(count.members, count.new, max)?;
-        self.change_members(author, vec![group.clone()], users, MemberChange::Join).await?;
+        self.change_members(initiator, vec![group.clone()], users, MemberChange::Join).await?;
         Ok(members)
     }
 

@@ -1,5 +1,5 @@
-//! Adds, removes and mutes the members of groups of any kind. The caller has checked that the author may do
-//! so.
+//! Adds, removes and mutes the members of groups of any kind. The caller has checked that the initiator may
+//! do so.
 //!
 //! The members of a hosted group change through a [`Plan`], which applies its rules. A *discussion* is a
 //! group that tells its members of each change. All other groups are *plain*: a join or a leave is one
@@ -9,7 +9,7 @@
 //! change from a clock that was ahead can outweigh one that is made after it. An *import* of data from
 //! another service also writes memberships, and a later import can withdraw or restore them.
 
-use crate::{ActionError, Author, Hub};
+use crate::{ActionError, Hub, Initiator};
 use hongyan_core::{
     contacts::{
         Plan, Rules,
@@ -37,14 +37,14 @@ impl Hub {
     /// Their mutes stay.
     pub async fn remove_members(
         &self,
-        author: &Author,
+        initiator: &Initiator,
         group: &GroupKey,
         users: &[UserKey],
     ) -> Result<(), ActionError> {
         if is_discussion(group) {
             return self.remove_from_discussion(group, users).await;
         }
-        self.change_members(author, vec![group.clone()], users, MemberChange::Leave).await
+        self.change_members(initiator, vec![group.clone()], users, MemberChange::Leave).await
     }
 
     /// Lets users join or leave all these groups. The caller has checked that the groups have room. Not for
@@ -54,7 +54,7 @@ impl Hub {
     /// Then both kinds are changed.
     pub async fn change_members(
         &self,
-        author: &Author,
+        initiator: &Initiator,
         groups: Vec<GroupKey>,
         users: &[UserKey],
         change: MemberChange,
@@ -88,24 +88,24 @@ impl Hub {
         });
         let (hosted_groups, plain_requests) = read.await?;
 
-        self.change_hosted_members(author, &hosted_groups, users, change).await?;
+        self.change_hosted_members(initiator, &hosted_groups, users, change).await?;
         Ok(self.write(plain_requests).await?)
     }
 
     async fn change_hosted_members(
         &self,
-        author: &Author,
+        initiator: &Initiator,
         groups: &[GroupKey],
         users: &[UserKey],
         change: MemberChange,
     ) -> Result<(), ActionError> {
         // The caller has checked that the groups have room.
-        let rules = Rules { max_members: usize::MAX, ..Rules::clone(&author.rules) };
-        let author = Author { rules: Arc::new(rules), ..author.clone() };
-        // `keep` says which settings of a member outlast a leave. A mute always does. A silent author (one
+        let rules = Rules { max_members: usize::MAX, ..Rules::clone(&initiator.rules) };
+        let initiator = Initiator { rules: Arc::new(rules), ..initiator.clone() };
+        // `keep` says which settings of a member outlast a leave. A mute always does. A silent initiator (one
         // that causes no events) stands for the server API's calls `group/*`. These also keep the member's
         // exemption from the group's mute, and the list of members whom he or she follows.
-        let keep = Keep { exemption: author.is_silent, follows: author.is_silent, ..Keep::MUTE };
+        let keep = Keep { exemption: initiator.is_silent, follows: initiator.is_silent, ..Keep::MUTE };
 
         for chunk in groups.chunks(GROUPS_PER_CHANGE) {
             let locked = chunk.iter().map(|group| group.key.clone()).collect();
@@ -129,7 +129,7 @@ impl Hub {
                 Ok(owner_removed)
             };
 
-            let owner_removed = self.change_contacts(&author, locked, decide).await?;
+            let owner_removed = self.change_contacts(&initiator, locked, decide).await?;
             // These groups have passed to a successor, so devices are told to read them again.
             if !owner_removed.is_empty() {
                 self.hint_groups(owner_removed).await;

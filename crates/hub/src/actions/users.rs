@@ -4,7 +4,7 @@
 //! These actions write facts. Tokens are not stored. They are revoked by a fact with a time, before which
 //! none is valid. `after_all_tokens` chooses that time.
 
-use crate::{ActionError, Author, Hub};
+use crate::{ActionError, Hub, Initiator};
 use hongyan_core::{
     account,
     contacts::{Plan, Rules, groups},
@@ -25,11 +25,11 @@ impl Hub {
     pub async fn block(&self, user: UserKey, others: Vec<UserKey>) -> Result<(), ActionError> {
         self.set_blocks(&user, &others, Some(self.now())).await?;
 
-        let author = Author::back_end(user.app(), Rules::default());
+        let initiator = Initiator::back_end(user.app(), Rules::default());
         let end =
             move |plan: &mut Plan<'_>| others.iter().try_for_each(|other| plan.end_requests(&user, other));
         // An error can be ignored: a request that stays open cannot be accepted during the block.
-        let _ = self.change_contacts(&author, vec![], end).await;
+        let _ = self.change_contacts(&initiator, vec![], end).await;
         Ok(())
     }
 

@@ -1,6 +1,6 @@
 //! Gives hints outside a change. A hint tells devices to read something again.
 
-use super::Author;
+use super::Initiator;
 use crate::Hub;
 use hongyan_core::{
     contacts::{Plan, Rules},
@@ -13,9 +13,9 @@ impl Hub {
     /// such as the removal of a user.
     pub async fn hint_groups(&self, groups: Vec<GroupKey>) {
         let hint = move |plan: &mut Plan<'_>| groups.iter().try_for_each(|group| plan.hint_group(group));
-        // The author's app is only used for events, and this change has none. An error is harmless, because
-        // devices also read again when they connect.
-        let _ = self.change_contacts(&Author::back_end("", Rules::default()), vec![], hint).await;
+        // The initiator's app is only used for events, and this change has none. An error is harmless,
+        // because devices also read again when they connect.
+        let _ = self.change_contacts(&Initiator::back_end("", Rules::default()), vec![], hint).await;
     }
 
     /// Gives a hint to the devices of a user.

@@ -26,7 +26,7 @@ const BATCH: usize = 2_000;
 
 /// Who makes a change.
 #[derive(Clone, Debug)]
-pub struct Author {
+pub struct Initiator {
     /// The key of the app.
     pub app: Arc<str>,
     /// The user. `None`: the back end or an operator.
@@ -37,7 +37,7 @@ pub struct Author {
     pub is_silent: bool,
 }
 
-impl Author {
+impl Initiator {
     /// The back end of an app, or an operator.
     #[must_use]
     pub fn back_end(app: &str, rules: Rules) -> Self {
@@ -62,23 +62,23 @@ pub(super) struct Shared {
 impl Hub {
     /// Decides a change and writes it. Changes of the same users or groups on this node run one at a time.
     ///
-    /// * `concerned`: the users and groups whose state decides the change, besides its author.
+    /// * `concerned`: the users and groups whose state decides the change, besides its initiator.
     ///
     /// # Errors
     /// Why it was refused. After [`Refused::Busy`], a part may have been written, and the change can be
     /// repeated.
     pub async fn change_contacts<T: Send + 'static>(
         &self,
-        author: &Author,
+        initiator: &Initiator,
         concerned: Vec<UserKey>,
         change: impl FnOnce(&mut Plan<'_>) -> Result<T, Refused> + Send + 'static,
     ) -> Result<T, Refused> {
         // Waits for the caller's quota of reads first. A user who has used it up must not hold the lock of a
         // group while waiting.
         let admission = Admission::of(self.quota.as_ref()).await;
-        let _locks = self.lock(author.user.iter().chain(&concerned)).await;
+        let _locks = self.lock(initiator.user.iter().chain(&concerned)).await;
 
-        let Author { user, rules, .. } = author.clone();
+        let Initiator { user, rules, .. } = initiator.clone();
         let now = self.now();
         let notice_id = self.new_id();
         let decided = self.inner.reads.run_admitted(admission, move |view| {
@@ -88,21 +88,29 @@ impl Hub {
         // The outer error is a failed read, the inner one a refusal of the change.
         let (result, decision) = decided.await??;
 
-        self.carry_out(author, decision).await?;
+        self.carry_out(initiator, decision).await?;
         Ok(result)
     }
 
     /// Writes what was decided. Boxed, so that the program contains it once.
-    fn carry_out<'a>(&'a self, author: &'a Author, decision: Decision) -> BoxFuture<'a, Result<(), Refused>> {
+    fn carry_out<'a>(
+        &'a self,
+        initiator: &'a Initiator,
+        decision: Decision,
+    ) -> BoxFuture<'a, Result<(), Refused>> {
         let Decision { checks, mut requests, dismissed, hints, unused_picture, events } = decision;
         Box::pin(async move {
             // These requests write nothing. If one is refused, so is the whole change.
             self.write(checks).await?;
 
             let mut event_requests = Vec::new();
-            if !author.is_silent && self.wants_events(&author.app) {
+            if !initiator.is_silent && self.wants_events(&initiator.app) {
                 for event in &events {
-                    event_requests.push(event.request(&author.app, author.user.as_ref(), self.new_id()));
+                    event_requests.push(event.request(
+                        &initiator.app,
+                        initiator.user.as_ref(),
+                        self.new_id(),
+                    ));
                 }
             }
 

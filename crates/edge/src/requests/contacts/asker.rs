@@ -9,7 +9,7 @@ use hongyan_core::{
     read::View,
     replica::Refused,
 };
-use hongyan_hub::Author;
+use hongyan_hub::Initiator;
 use serde_json::json;
 use std::sync::Arc;
 
@@ -65,13 +65,13 @@ impl Asker {
         change: impl FnOnce(&mut Plan<'_>, &UserKey) -> Result<T, Refused> + Send + 'static,
     ) -> Result<T> {
         let me = self.me().clone();
-        let author = Author {
+        let initiator = Initiator {
             app: me.app().into(),
             user: Some(me.clone()),
             rules: self.rules.clone(),
             is_silent: false,
         };
-        let changed = self.session.hub.change_contacts(&author, concerned, move |plan| change(plan, &me));
+        let changed = self.session.hub.change_contacts(&initiator, concerned, move |plan| change(plan, &me));
         changed.await.map_err(|why| (&why).into())
     }
 

@@ -15,7 +15,7 @@ use hongyan_core::{
     read,
     replica::{Answer, Request},
 };
-use hongyan_hub::Author;
+use hongyan_hub::Initiator;
 use std::sync::Arc;
 
 /// Joins a group that the application manages. If the group has no name yet, it gets `name`.
@@ -67,8 +67,8 @@ async fn join_group(session: &Arc<Session>, key: &GroupKey, users: &[UserKey]) -
     let member = user.clone();
     let membership = session.hub.read(move |view| view.store.member(group, member.id())).await?;
     if !membership.is_only_imported() {
-        let author = Author::silent(user.app());
-        session.hub.add_members(&author, key, users, session.edge.config.groups.max_members).await?;
+        let initiator = Initiator::silent(user.app());
+        session.hub.add_members(&initiator, key, users, session.edge.config.groups.max_members).await?;
     }
     Ok(())
 }
@@ -78,7 +78,7 @@ pub(super) async fn leave_group(session: &Arc<Session>, key: &GroupKey, users: &
     if hosted::read_group(session, key).await?.is_some() {
         hosted::leave_group(session, key).await?;
     } else {
-        session.hub.remove_members(&Author::silent(session.client.user.app()), key, users).await?;
+        session.hub.remove_members(&Initiator::silent(session.client.user.app()), key, users).await?;
     }
     Ok(Response::Answer(Answer::Done))
 }

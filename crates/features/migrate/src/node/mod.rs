@@ -32,7 +32,7 @@ use hongyan_core::{
     replica::{Refused, Request},
     store::Result as StoreResult,
 };
-use hongyan_hub::{Author, Hub, apps::SharedApps};
+use hongyan_hub::{Hub, Initiator, apps::SharedApps};
 use hongyan_interfaces::files::FileStore;
 use plan::{Plan, Rules, Skipped, check_length};
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
@@ -318,7 +318,7 @@ impl Importer {
     }
 
     async fn withdraw(&self, rules: Arc<Rules>, made: Vec<Made>) -> Result<Answer, Refused> {
-        let author = Author::silent(&rules.settings.app);
+        let initiator = Initiator::silent(&rules.settings.app);
         let mode = rules.settings.mode;
         let withdrawal::Decision { made, requests, hosted } =
             self.hub.read(move |view| withdrawal::plan(view, &rules, made)).await?;
@@ -328,7 +328,7 @@ impl Importer {
         self.write(requests).await?;
         if !hosted.is_empty() {
             let locked = hosted.keys().map(|group| group.key.clone()).collect();
-            let changed = self.hub.change_contacts(&author, locked, move |plan| {
+            let changed = self.hub.change_contacts(&initiator, locked, move |plan| {
                 hosted.iter().try_for_each(|(group, users)| {
                     plan.bar_withdrawn(group, users).and_then(|()| plan.hint_group(group))
                 })
