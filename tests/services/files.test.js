@@ -270,7 +270,8 @@ test('a failed upload continues with the next call', async (t) => {
   );
   const [ann, bytes] = [await user(t, node, 'ann', { url: proxy.url }), randomBytes(12 * MIB)];
   const [blob, progress] = [new Blob([bytes]), []];
-  await assert.rejects(ann.upload(blob, { timeout: 500 }), code('network'));
+  // On a busy machine, the timeout can end a call before the proxy does.
+  while (!proxy.isDown) await assert.rejects(ann.upload(blob, { timeout: 500 }), code('network'));
   proxy.isDown = false;
   const file = await ann.upload(blob, { onProgress: ({ loaded }) => progress.push(loaded) });
   assert.ok(progress[0] >= 4 * MIB, `${progress}`);

@@ -5,6 +5,7 @@ import { createHash, randomUUID } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { job } from '../support/admin.js';
+import { inTime } from '../support/time.js';
 import { until } from '../support/wait.js';
 import { PUBLIC, Site, seconds } from './support/apps.js';
 import { post } from './support/devices.js';
@@ -61,11 +62,15 @@ function isOnDisk(node, text) {
 site.test('the record of a scoped token leaves memory and disk after its exp, and others stay', {}, async (app) => {
   const device = await signInDevice(app, 'bo');
   await site.settled();
-  const exp = seconds() + 3;
-  const scoped = await app.sign('ann', { exp, scope: VIEWER });
-  const others = [await app.sign('ann', { exp }), await app.sign('ann', { scope: VIEWER })];
-  const tokens = [scoped, ...others];
-  for (const token of tokens) assert.equal((await logOut(app, token)).status, 200);
+  const jobs = site.nodes.map((node) => job(node, 'logout_expiry'));
+  for (const expiry of jobs) await expiry.hold();
+  const { exp, scoped, others } = await inTime(2000, async () => {
+    const exp = seconds() + 3;
+    const scoped = await app.sign('ann', { exp, scope: VIEWER });
+    const others = [await app.sign('ann', { exp }), await app.sign('ann', { scope: VIEWER })];
+    for (const token of [scoped, ...others]) assert.equal((await logOut(app, token)).status, 200);
+    return { exp, scoped, others };
+  });
 
   // This route succeeds for an id that the node remembers as signed out.
   const remembers = async (node, token) =>
@@ -79,7 +84,8 @@ site.test('the record of a scoped token leaves memory and disk after its exp, an
   assert.deepEqual(await where(scoped), [true, true, true, true]);
 
   await until(() => seconds() > exp, 'the token has expired');
-  for (const node of site.nodes) assert.equal((await job(node, 'logout_expiry').run()).error, null);
+  for (const expiry of jobs) assert.equal((await expiry.run()).error, null);
+  for (const expiry of jobs) await expiry.release();
   await site.settled();
   await succeeds(app.node, 'purge');
 

@@ -6,7 +6,16 @@ import { settled, withToken } from '../support/admin.js';
 import { Device } from '../support/frame-client.js';
 import { call } from '../support/server-api.js';
 import { until } from '../support/wait.js';
-import { PushService, absent, expectOutcome, counter, say, startNodes } from './support/push.js';
+import {
+  PushService,
+  absent,
+  counter,
+  delivered,
+  expectOutcome,
+  expectPrevented,
+  say,
+  startNodes,
+} from './support/push.js';
 
 let cluster, service, a, b, c;
 
@@ -61,7 +70,8 @@ test('the owner knows what a visible device at another node has seen', async () 
   const bo = await absent(a, service, 'bo');
   await settled(a, b, c);
   const [visible, hidden] = [await Device.connect(b, 'bo', { device: 'laptop' }), await hiddenTab(c, 'bo')];
-  await expectOutcome(c, 'seen', () => say(a, 'ann', 'bo', 'seen'));
+  const see = async () => delivered(visible, await say(a, 'ann', 'bo', 'seen'));
+  await expectOutcome(c, 'seen', () => expectPrevented([a, b, c], bo, see));
   await visible.ok({ t: 'visibility', visible: false });
   await expectOutcome(c, 'sent', () => say(a, 'ann', 'bo', 'unseen'));
   assert.equal((await bo.next()).body, 'unseen');

@@ -6,7 +6,7 @@ import { statusOf } from '../support/admin.js';
 import { Device } from '../support/frame-client.js';
 import { call, callJson } from '../support/server-api.js';
 import { until } from '../support/wait.js';
-import { PushService, absent, expectOutcome, say, startNodes } from './support/push.js';
+import { PushService, absent, delivered, expectOutcome, expectPrevented, say, startNodes } from './support/push.js';
 
 let cluster, node, service;
 
@@ -39,11 +39,13 @@ describe('notifications', { concurrency: true }, () => {
     const fields = { kind: 1, target: 'ann', sender: 'ann', user: 'bo', tag: '1:ann', url: 'https://chat.example/app' };
     assert.deepEqual(first, { ...fields, id: messageUID, title: 'Ann', body: 'hello 鸿雁', unread: 1, badge: 1 });
     assert.ok(received - at >= 1000 && key.length === 87);
+    const began = Date.now();
     await Promise.all(Array.from({ length: 30 }, (_, n) => say(node, 'ann', 'bo', `burst ${n}`)));
     await say(node, 'ann', 'bo', 'last');
     const burst = [await bo.next()];
     while (burst.at(-1).body !== 'last') burst.push(await bo.next());
-    assert.ok(burst.length < 10 && burst.every((one) => one.topic === topic));
+    assert.ok(burst.length <= 1 + (Date.now() - began) / 1000, 'at most one per delay');
+    assert.ok(burst.every((one) => one.topic === topic));
     assert.equal(burst.at(-1).unread, 32);
     await say(node, 'cy', 'bo', 'other');
     const other = await bo.next();
@@ -185,31 +187,38 @@ describe('notifications', { concurrency: true }, () => {
 test('a visible device prevents the notification; a hidden or silent one does not', async () => {
   const jo = await absent(node, service, 'jo');
   const tab = await Device.connect(node, 'jo', { device: 'tab' });
-  await expectOutcome(node, 'seen', () => say(node, 'ann', 'jo', 'visible'));
+  const preventedAs = (outcome, action) => expectOutcome(node, outcome, () => expectPrevented(node, jo, action));
+  await preventedAs('seen', async () => delivered(tab, await say(node, 'ann', 'jo', 'visible')));
   await tab.ok({ t: 'visibility', visible: false });
   await say(node, 'ann', 'jo', 'hidden');
   assert.equal((await jo.next()).body, 'hidden');
-  await expectOutcome(node, 'seen', async () => {
-    await say(node, 'ann', 'jo', 'shown in time');
-    tab.send({ t: 'visibility', visible: true });
+  await preventedAs('seen', async () => {
+    await tab.ok({ t: 'visibility', visible: false });
+    await delivered(tab, await say(node, 'ann', 'jo', 'shown in time'));
+    await tab.ok({ t: 'visibility', visible: true });
   });
   tab.acknowledges = false;
   await say(node, 'ann', 'jo', 'frozen');
   assert.equal((await jo.next()).body, 'frozen');
-  await expectOutcome(node, 'read', async () => {
-    const { cursor } = tab;
-    await say(node, 'ann', 'jo', 'read');
-    await until(() => tab.cursor !== cursor);
+  await preventedAs('read', async () => {
+    await delivered(tab, await say(node, 'ann', 'jo', 'read'));
     await tab.ok({ t: 'read', kind: 1, target: 'ann', upto: tab.cursor });
   });
   tab.close();
-  assert.equal(jo.requests.length, 0);
 });
 
 test('recalls, do-not-disturb, quiet hours and bans prevent notifications', async () => {
   const kim = await absent(node, service, 'kim');
-  const [{ messageUID, sentTime }] = (await say(node, 'ann', 'kim', 'oops')).messageUIDs;
-  await call(node, 'message/recall', { fromUserId: 'ann', targetId: 'kim', conversationType: 1, messageUID, sentTime });
+  await expectPrevented(node, kim, async () => {
+    const [{ messageUID, sentTime }] = (await say(node, 'ann', 'kim', 'oops')).messageUIDs;
+    await call(node, 'message/recall', {
+      fromUserId: 'ann',
+      targetId: 'kim',
+      conversationType: 1,
+      messageUID,
+      sentTime,
+    });
+  });
   await call(node, 'conversation/notification/set', {
     conversationType: 1,
     requestId: 'kim',

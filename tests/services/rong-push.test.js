@@ -3,7 +3,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { call } from '../support/server-api.js';
-import { PushService, absent, expectOutcome, startNodes } from './support/push.js';
+import { until } from '../support/wait.js';
+import { PushService, absent, expectOutcome, expectPrevented, startNodes } from './support/push.js';
 import { RongClient, encode } from './support/rong-client.js';
 
 test('a confirmed page counts as seen, and a sender can disable or title the notification', async (t) => {
@@ -15,7 +16,14 @@ test('a confirmed page counts as seen, and a sender can disable or title the not
   const subscription = await absent(node, service, 'bo');
   const [ann, bo] = [await connect('ann'), await connect('bo')];
   await bo.live;
-  await expectOutcome(node, 'seen', () => ann.say('bo', 'seen'));
+  const see = async () => {
+    const before = bo.messages.length;
+    await ann.say('bo', 'seen');
+    await until(() => bo.messages.length > before);
+    // This is answered after the confirmation of the page.
+    await bo.query('pullSeAtts', '', { 1: 0 });
+  };
+  await expectOutcome(node, 'seen', () => expectPrevented(node, subscription, see));
   await bo.close();
   const message = (flags, content) => ({
     1: flags,

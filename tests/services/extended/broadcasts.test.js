@@ -41,54 +41,38 @@ test('a broadcast continues after crashes, and nobody gets it twice', async (t) 
   assert.deepEqual(await receivers(backend, begin), all);
 });
 
-test('another node completes the broadcast of a forgotten one', async (t) => {
-  const cluster = new Cluster(binary, ['east', 'west']);
-  let west;
+/** Kills the node that sends a broadcast, once the first user has it. Returns nothing if the last one has it too. */
+async function tryToInterrupt(t) {
+  const [cluster, backends] = [new Cluster(binary, ['east', 'west']), []];
   t.after(async () => {
-    await west?.close();
+    await Promise.all(backends.map((backend) => backend.close()));
     await cluster.stop();
   });
   await cluster.start();
-  const east = new Backend(cluster.nodes.get('east'));
-  west = new Backend(cluster.nodes.get('west'));
-  const [all, begin] = [users(80), Date.now()];
+  backends.push(...[...cluster.nodes.values()].map((node) => new Backend(node)));
+  const [[east, west], all, begin] = [backends, users(80), Date.now()];
   await east.register(all);
   const [first, last] = [
     await west.connect(all[0], await east.token(all[0])),
     await west.connect(all.at(-1), await east.token(all.at(-1))),
   ];
-  await east.call('message/broadcast', news('x'.repeat(70_000)));
+  const { messageUID } = await east.call('message/broadcast', news('x'.repeat(70_000)));
   await until(() => first.texts().length > 0);
   await east.node.kill();
-  assert.deepEqual(last.texts(), []);
+  if ((await history(last, SYSTEM, 'news')).length > 0) return;
+  return { east, west, all, begin, first, last, messageUID };
+}
+
+const interrupt = (t) => until(() => tryToInterrupt(t), 'a node dies before the end of its broadcast');
+
+test('another node completes the broadcast of a forgotten one', async (t) => {
+  const { west, all, begin, last } = await interrupt(t);
   await until(async () => (await withToken(west.node, 'POST', '/forget?nodes=east')).ok);
   await until(() => last.texts().length > 0);
   assert.deepEqual(await receivers(west, begin), all);
 });
 
 describe('a node dies during a broadcast', { concurrency: true }, () => {
-  /** Returns when the first user has the message, and the node that sends it is dead. */
-  async function interrupt(t) {
-    const [cluster, backends] = [new Cluster(binary, ['east', 'west']), []];
-    t.after(async () => {
-      await Promise.all(backends.map((backend) => backend.close()));
-      await cluster.stop();
-    });
-    await cluster.start();
-    backends.push(...[...cluster.nodes.values()].map((node) => new Backend(node)));
-    const [[east, west], all, begin] = [backends, users(80), Date.now()];
-    await east.register(all);
-    const [first, last] = [
-      await west.connect(all[0], await east.token(all[0])),
-      await west.connect(all.at(-1), await east.token(all.at(-1))),
-    ];
-    const { messageUID } = await east.call('message/broadcast', news('x'.repeat(70_000)));
-    await until(() => first.texts().length > 0);
-    await east.node.kill();
-    assert.deepEqual(last.texts(), []);
-    return { east, west, all, begin, first, last, messageUID };
-  }
-
   test('another node completes it', async (t) => {
     const { west, all, begin, last } = await interrupt(t);
     await until(() => last.texts().length > 0);

@@ -5,12 +5,13 @@ import { createECDH, createPublicKey, randomBytes, verify } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import ece from 'http_ece';
-import { metric } from '../../support/admin.js';
+import { metric, settled } from '../../support/admin.js';
 import { Cluster } from '../../support/cluster.js';
 import { Device } from '../../support/frame-client.js';
 import { binary } from '../../support/node-process.js';
 import { environment } from '../../support/real-node.js';
 import { call } from '../../support/server-api.js';
+import { inTime } from '../../support/time.js';
 import { until } from '../../support/wait.js';
 
 /** Starts nodes with these `push` settings. */
@@ -43,6 +44,33 @@ export async function expectOutcome(nodes, outcome, action) {
   const before = await count();
   await action();
   await until(async () => (await count()) > before, `the outcome is ${outcome}`);
+}
+
+/**
+ * Expects no notification from `action`, which sends a message, and reacts to it before `push.delay` has passed.
+ * The nodes are those of `startNodes`.
+ */
+export async function expectPrevented(nodes, subscription, action) {
+  const all = [nodes].flat();
+  const discardNotifications = async () => {
+    // A withdrawal can begin after the nodes have settled, but not after a later message has passed.
+    await settled(...all);
+    await say(all[0], 'ann', 'nobody', 'later');
+    await settled(...all);
+    subscription.requests.length = 0;
+  };
+  const halfDelay = environment.HONGYAN_PUSH_DELAY * 500;
+
+  await inTime(halfDelay, action, discardNotifications);
+  await settled(...all);
+  assert.deepEqual(subscription.requests, []);
+}
+
+/** Waits until a device has the message that `say` has returned, and its node has the acknowledgement, if any. */
+export async function delivered(device, { messageUIDs: [{ messageUID }] }) {
+  const message = await until(() => device.frames.find(({ m }) => m?.id === messageUID));
+  await until(() => device.frames.slice(device.frames.indexOf(message)).some(({ t }) => t === 'cursor'));
+  await device.ask({ t: 'ping' });
 }
 
 /** Sends a text through the server API. `to` is a user, or `{group}`. */
