@@ -13,41 +13,44 @@ STEPS=(
 
     "compile:main:compile-main:compiles the Rust tests"
     "rust:main:rust:the Rust tests with real nodes, stores and links"
+    "generated:main:rust:the generated test of the whole product"
     "unit:main:pure:the unit tests of all crates"
     "simulator:main:pure:simulated clusters"
     "services:main:services:each feature with real nodes, also on PostgreSQL"
     "browser:main:javascript:the page, the element, the console and the SDKs in Chromium"
     "sdk:main:javascript:the browser SDK"
-    "generated:main:javascript:the generated test of the whole product"
     "vendor:main:javascript:RongCloud's server SDK for Node.js"
     "page:main:javascript:the logic of the chat page"
 
-    "compile-extended:extended:compile-extended:compiles the extended Rust tests"
-    "packages:extended:early:the crates, the tarball, the Debian package and the installation guide"
-    "vendor-extended:extended:early:RongCloud's server SDKs for Python and PHP"
-    "format:extended:linters:rustfmt and Prettier"
-    "eslint:extended:linters:ESLint"
-    "types:extended:linters:the types of SDK and page"
-    "php:extended:linters:the style of the package for PHP"
-    "python:extended:linters:the style and the types of the package for Python"
-    "workflows:extended:linters:actionlint"
-    "dependencies:extended:linters:the licences and sources of the crates"
-    "clippy:extended:linters:clippy"
-    "rustdoc:extended:linters:the documentation of the crates"
-    "rust-extended:extended:late:broken networks, attacks, failovers and short fuzzing"
-    "services-extended:extended:late:other servers, such as nginx and SeaweedFS, and further cases of each feature"
-    "browser-extended:extended:late:Firefox, WebKit, and the remaining tests in Chromium"
-    "calls:extended:late:calls with real media between Chromium and Firefox, also through coturn"
-    "sdk-extended:extended:late:further cases of the browser SDK"
-    "generated-extended:extended:late:the generated test in further kinds of clusters"
-    "manual:extended:late:the site of the manual, and whether its references are current"
+    "services-extended:extended:further-javascript:other servers, such as nginx and SeaweedFS, and further cases of each feature"
+    "sdk-extended:extended:further-javascript:further cases of the browser SDK"
+    "generated-extended:extended:further-javascript:the generated test with crashes and lost disks"
+    "browser-extended:extended:further-javascript:Firefox, WebKit, and the remaining tests in Chromium"
+    "calls:extended:further-javascript:calls with real media between Chromium and Firefox, also through coturn"
+    "compile-extended:extended:cargo:compiles the extended Rust tests"
+    "clippy:extended:cargo:clippy"
+    "rustdoc:extended:cargo:the documentation of the crates"
+
+    "rust-extended:extended:further-rust:damaged stores, planted faults and short fuzzing"
+    "faults:extended:further-rust:clusters in broken networks, and a failover of their database"
+    "attacks:extended:further-rust:attacks of users and peers"
+    "packages:extended:rest:the crates, the tarball, the Debian package and the installation guide"
+    "vendor-extended:extended:rest:RongCloud's server SDKs for Python and PHP"
+    "manual:extended:rest:the site of the manual, and whether its references are current"
+    "format:extended:rest:rustfmt and Prettier"
+    "eslint:extended:rest:ESLint"
+    "types:extended:rest:the types of SDK and page"
+    "php:extended:rest:the style of the package for PHP"
+    "python:extended:rest:the style and the types of the package for Python"
+    "workflows:extended:rest:actionlint"
+    "dependencies:extended:rest:the licences and sources of the crates"
 )
 QUICK=(format eslint types clippy unit page)
 NEED_PROGRAM=(services browser sdk generated vendor packages calls manual {services,browser,sdk,generated,vendor}-extended)
 # These use the CPU time that the tests with real nodes leave.
-LOWEST_PRIORITY=(compile compile-extended format eslint types php python clippy rustdoc)
-# These give way less, because their tests have deadlines. At the lowest priority, a test can get 1 % of a core for minutes.
-LOW_PRIORITY=(unit simulator)
+LOWEST_PRIORITY=(compile-extended format eslint types php python clippy rustdoc)
+# These give way less. At the lowest priority, they would get 1 % of a core on a busy machine.
+LOW_PRIORITY=(compile unit simulator)
 # The exit status of a step that lacks a tool.
 SKIPPED=77
 
@@ -87,7 +90,7 @@ scripts/test.sh extended         the rest: linters, network namespaces, packages
 scripts/test.sh all              both parts, as in CI
 scripts/test.sh quick            ${QUICK[*]}. They need no server
 scripts/test.sh STEP...          these steps
-scripts/test.sh long [STEP...]   with more and new seeds, longer fuzzing, and database failovers (root and Patroni)
+scripts/test.sh long [STEP...]   also the long tests: more and new seeds, longer fuzzing, repetitions, database failovers
 
 On a very slow machine, TEST_PATIENCE=3 lets the tests wait three times as long.
 
@@ -137,12 +140,13 @@ run_lanes() {
 
     # The services alone keep two cores busy. Beside other tests, their nodes would stall for seconds.
     together compile-main services
+    # Two of the next lanes use these packages, and must not install them at the same time.
+    if among generated "${names[@]}"; then (npm_packages tests/support) || true; fi
     { together rust pure >&3 | run_lane javascript; } 3>&1
 
-    together compile-extended early
-    # Both of the last lanes use these packages, and must not install them at the same time.
-    if among types "${names[@]}"; then scripts/test.sh --step shared-packages || true; fi
-    together linters late
+    # Cargo locks the target directory, so Rust tests beside clippy would wait for its end.
+    together cargo further-javascript
+    together rest further-rust
 }
 
 if [ "${1:-}" = --step ]; then

@@ -172,10 +172,6 @@ step_npm() {
     [ -n "${TEST_ONLY_MAIN:-}" ] || npm_packages examples scripts/compare scripts/lint
 }
 
-step_shared_packages() {
-    npm_packages sdk/js scripts/compare
-}
-
 # Installs them unless they are there in the required versions.
 python_linters() {
     local wanted=scripts/lint/requirements.txt directory=$target/python-linters

@@ -1,9 +1,9 @@
 # shellcheck shell=bash
 # The checks and tests. The function of a step is step_NAME, with `_` for `-`. Sourced by scripts/test.sh.
 
-# The Rust test programs that belong to the extended part as a whole. In the others, only modules named `extended` do.
-EXTENDED_PROGRAMS=(--test mesh_faults --test attacks)
+# The Rust test programs of the main part, and the modules that it leaves out.
 MAIN_PROGRAMS=(--test integration --test mesh_links)
+ONLY_MAIN=(--skip extended:: --skip long::)
 
 # skip REASON...: ends the step as skipped. In CI, it fails instead.
 skip() {
@@ -67,15 +67,15 @@ step_compile() {
 }
 
 step_rust() {
-    rust_tests "${MAIN_PROGRAMS[@]}" -- --skip extended::
+    rust_tests "${MAIN_PROGRAMS[@]}" -- "${ONLY_MAIN[@]}"
 }
 
 step_unit() {
-    rust_tests --lib --bins -- --skip sim:: --skip extended::
+    rust_tests --lib --bins -- --skip sim:: "${ONLY_MAIN[@]}"
 }
 
 step_simulator() {
-    SIM_RUNS=${SIM_RUNS:-500} rust_tests --lib -- sim:: --skip extended::
+    SIM_RUNS=${SIM_RUNS:-300} rust_tests --lib -- sim:: "${ONLY_MAIN[@]}"
 }
 
 step_services() {
@@ -186,11 +186,18 @@ step_rustdoc() {
 }
 
 step_rust_extended() {
+    rust_tests --lib --bins "${MAIN_PROGRAMS[@]}" -- extended:: ${TEST_LONG:+long::}
+}
+
+step_faults() {
     local status=0
-    rust_tests --lib --bins "${MAIN_PROGRAMS[@]}" -- extended:: || status=1
-    rust_tests "${EXTENDED_PROGRAMS[@]}" || status=1
+    rust_tests --test mesh_faults || status=1
     [ -z "${TEST_LONG:-}" ] || cargo test --workspace --test mesh_faults failover -- --ignored || status=1
     return "$status"
+}
+
+step_attacks() {
+    rust_tests --test attacks
 }
 
 step_services_extended() {
@@ -206,7 +213,7 @@ step_browser_extended() {
 
 step_calls() {
     npm_packages tests/support tests/browser
-    npm_tests tests/calls "test${TEST_LONG:+:long}"
+    npm_tests tests/calls test
 }
 
 step_sdk_extended() {

@@ -12,7 +12,7 @@ import { client, text } from '../support/sdk-client.js';
 import { until } from '../support/wait.js';
 import { it } from './support/it.js';
 import { binary } from './support/server.js';
-import { NEWEST, SDKS, VendorSite } from './support/vendor.js';
+import { NEWEST, OLDER, SDKS, VendorSite } from './support/vendor.js';
 
 const [PRIVATE, GROUP, ROOM, CUSTOMER_SERVICE, SYSTEM] = [1, 3, 4, 5, 6];
 const node = new RealNode(binary, { HONGYAN_GROUPS_SAMPLE: 'false' });
@@ -42,9 +42,9 @@ const contents = ({ list }) => list.map(({ content }) => content.content);
 const pick = (object, ...keys) => keys.map((key) => object[key]);
 
 /** extended/vendor-sdks.test.js runs the older versions. */
-const versions = import.meta.url.endsWith('?older') ? SDKS.slice(1) : [NEWEST];
+const versions = import.meta.url.endsWith('?older') ? OLDER : [NEWEST];
 
-for (const [number, sdk] of versions.entries()) {
+for (const [number, sdk] of versions.filter((one) => SDKS.includes(one)).entries()) {
   describe(`RongCloud's SDK ${sdk.name}`, () => {
     const [ANN, BO, CY, CLUB, HALL] = ['ann', 'bo', 'cy', 'club', 'hall'].map((name) => `${name}${number}`);
     let ann, bo, cy;

@@ -79,7 +79,7 @@ fn invalid_arguments_are_refused() {
     assert!(String::from_utf8_lossy(&output.stderr).contains("--users 3: 5 pairs need at least 10 users"));
 }
 
-mod extended {
+mod long {
     use super::*;
 
     /// Runs two nodes with a round trip of 160 ms, and checks that every message arrives once and in order.

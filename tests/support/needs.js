@@ -5,6 +5,12 @@ import { accessSync, constants, existsSync, readdirSync, realpathSync } from 'no
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 
+/** Whether this is a run of `scripts/test.sh long`. */
+export const isLong = Boolean(process.env.TEST_LONG);
+
+/** The value for the option `skip` of an expensive test that only such a run needs. */
+export const unlessLong = !isLong && 'it is a long test';
+
 /** Debian and Ubuntu keep the programs of each version of PostgreSQL here, and not on the path. */
 const POSTGRES_VERSIONS = '/usr/lib/postgresql';
 

@@ -1,5 +1,7 @@
 /** Random tests that a seed replays. */
 
+import { isLong } from './needs.js';
+
 /** Without `TEST_LONG`, a test runs a quarter of its seeds, but not fewer than this. */
 const MIN_SEEDS = 50;
 
@@ -16,7 +18,7 @@ export function seeded(seed) {
 
 function countSeeds(runs) {
   if (process.env.RUNS !== undefined) return Number(process.env.RUNS);
-  if (process.env.TEST_LONG) return runs;
+  if (isLong) return runs;
   return Math.max(Math.min(runs, MIN_SEEDS), runs / 4);
 }
 

@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';
+import { unlessLong } from '../../support/needs.js';
 import { client, text } from '../../support/sdk-client.js';
 import { until } from '../../support/wait.js';
 import { act, inspect, useChatPage } from '../support/chat-page.js';
@@ -132,56 +133,60 @@ describe('the chat page', () => {
     for (const one of [gus, hal]) await one.leave();
   });
 
-  it('keeps fewer than 5,000 elements for 10,000 messages, and a quote leads to its original', async (t) => {
-    const sender = client({ url: Person.server.origin });
-    await sender.connect(await Person.server.token('cy'));
-    const sent = await Promise.all(Array.from({ length: 10_000 }, (_, n) => sender.send(text(`${n}`, 'di'))));
-    const reference = {
-      content: 'about this',
-      referMsgUid: sent[5].id,
-      referMsgUserId: 'cy',
-      objName: 'RC:TxtMsg',
-      referMsg: { content: '5' },
-    };
-    await sender.send({ kind: 1, target: 'di', type: 'RC:ReferenceMsg', content: reference });
-    await sender.disconnect();
-    const cy = await Person.login('Cy');
-    const elements = () => cy.page.evaluate("document.querySelectorAll('*').length");
-    await cy.open('di');
-    await cy.page.locator('button.quote').click();
-    const original = cy.page.locator('.message:focus');
-    await original.waitFor();
-    assert.deepEqual([await original.locator('.text').textContent(), await inView(original)], ['5', true]);
+  it(
+    'keeps fewer than 5,000 elements for 10,000 messages, and a quote leads to its original',
+    { skip: unlessLong },
+    async (t) => {
+      const sender = client({ url: Person.server.origin });
+      await sender.connect(await Person.server.token('cy'));
+      const sent = await Promise.all(Array.from({ length: 10_000 }, (_, n) => sender.send(text(`${n}`, 'di'))));
+      const reference = {
+        content: 'about this',
+        referMsgUid: sent[5].id,
+        referMsgUserId: 'cy',
+        objName: 'RC:TxtMsg',
+        referMsg: { content: '5' },
+      };
+      await sender.send({ kind: 1, target: 'di', type: 'RC:ReferenceMsg', content: reference });
+      await sender.disconnect();
+      const cy = await Person.login('Cy');
+      const elements = () => cy.page.evaluate("document.querySelectorAll('*').length");
+      await cy.open('di');
+      await cy.page.locator('button.quote').click();
+      const original = cy.page.locator('.message:focus');
+      await original.waitFor();
+      assert.deepEqual([await original.locator('.text').textContent(), await inView(original)], ['5', true]);
 
-    // Each step scrolls to the last row in the page. That row has to stay where it is, and the next ones have to follow
-    // it.
-    for (let last = 0, step = 0; step < 6; step++) {
-      const { number, top } = await cy.page.locator('#log').evaluate((log) => {
-        log.scrollTop = log.scrollHeight;
-        const li = log.querySelector('.message:last-child');
-        return { number: Number(li.querySelector('.text').textContent), top: li.getBoundingClientRect().top };
-      });
-      assert.ok(number > last);
-      last = number;
-      const numbers = await until(
-        async () => cy.texts().then((all) => Number(all.at(-1)) > number && all.map(Number)),
-        'further rows',
-      );
-      assert.deepEqual(
-        numbers,
-        numbers.map((_, i) => numbers[0] + i),
-      );
-      const box = await cy.page
-        .locator('.message')
-        .nth(number - numbers[0])
-        .boundingBox();
-      assert.ok(Math.abs(box.y - top) < 2, `the row has moved by ${box.y - top} px`);
+      // Each step scrolls to the last row in the page. That row has to stay where it is, and the next ones have to follow
+      // it.
+      for (let last = 0, step = 0; step < 6; step++) {
+        const { number, top } = await cy.page.locator('#log').evaluate((log) => {
+          log.scrollTop = log.scrollHeight;
+          const li = log.querySelector('.message:last-child');
+          return { number: Number(li.querySelector('.text').textContent), top: li.getBoundingClientRect().top };
+        });
+        assert.ok(number > last);
+        last = number;
+        const numbers = await until(
+          async () => cy.texts().then((all) => Number(all.at(-1)) > number && all.map(Number)),
+          'further rows',
+        );
+        assert.deepEqual(
+          numbers,
+          numbers.map((_, i) => numbers[0] + i),
+        );
+        const box = await cy.page
+          .locator('.message')
+          .nth(number - numbers[0])
+          .boundingBox();
+        assert.ok(Math.abs(box.y - top) < 2, `the row has moved by ${box.y - top} px`);
+        assert.ok((await elements()) < 5000);
+      }
+      t.diagnostic(`${await elements()} elements`);
+      await cy.page.locator('#pill').click();
+      await until(() => inView(cy.message('about this')), 'the newest message is in view');
       assert.ok((await elements()) < 5000);
-    }
-    t.diagnostic(`${await elements()} elements`);
-    await cy.page.locator('#pill').click();
-    await until(() => inView(cy.message('about this')), 'the newest message is in view');
-    assert.ok((await elements()) < 5000);
-    await cy.leave();
-  });
+      await cy.leave();
+    },
+  );
 });

@@ -17,6 +17,7 @@ import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { launch } from './browser.js';
+import { isLong } from '../../support/needs.js';
 import { passes, until } from '../../support/wait.js';
 
 const root = join(import.meta.dirname, '..');
@@ -24,14 +25,16 @@ const POLICY = 'connect-src http://127.0.0.1:* ws://127.0.0.1:*';
 
 const VERSIONS = '5.38.0,4.6.4,2.9.2,4.6.4/polling,2.9.2/polling,5.7.3';
 
-export const SDKS = (process.env.TEST_RONG_VERSIONS ?? VERSIONS).split(',').map((name) => {
+const ALL = (process.env.TEST_RONG_VERSIONS ?? VERSIONS).split(',').map((name) => {
   const [version, polling] = name.split('/');
   const [major, minor] = version.split('.').map(Number);
   return { name, version, major, minor, polling: Boolean(polling) };
 });
 
-/** The newest of them. */
-export const [NEWEST] = SDKS;
+export const [NEWEST, ...OLDER] = ALL;
+
+/** The versions that get all tests. Each of the others has one, at the end of vendor-sdks.test.js. */
+export const SDKS = isLong || process.env.TEST_RONG_VERSIONS ? ALL : [NEWEST];
 
 /** The UI kits, and what they import besides the SDK. */
 const KITS = {

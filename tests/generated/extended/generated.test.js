@@ -1,10 +1,10 @@
-/** The failures and endings that the main part leaves out. `TEST_LONG=1` repeats them with more seeds. */
+/** The failures and endings that the main part leaves out. Without `TEST_LONG`, only the first test runs. */
 
 import { test } from 'node:test';
-import { needs } from '../../support/needs.js';
+import { isLong, needs, unlessLong } from '../../support/needs.js';
 import { REACH, play } from '../play.js';
 
-for (const first of process.env.TEST_LONG ? [3, 13, 23] : [3]) {
+for (const first of isLong ? [3, 13, 23] : [3]) {
   test(`seed ${first}: all readers agree with the model after crashes, and retention causes no alarm`, async (context) => {
     const failures = [
       'kill and restart at once',
@@ -15,13 +15,17 @@ for (const first of process.env.TEST_LONG ? [3, 13, 23] : [3]) {
     await play(context, first, failures, { retention: true, reach: [REACH.mostOperations] });
   });
 
-  test(`seed ${first + 1}: in a public app, all nodes report a planted difference`, async (context) => {
-    await play(context, first + 1, ['shut down and restart'], { plant: true, policy: 'public' });
-  });
+  test(
+    `seed ${first + 1}: in a public app, all nodes report a planted difference`,
+    { skip: unlessLong },
+    async (context) => {
+      await play(context, first + 1, ['shut down and restart'], { plant: true, policy: 'public' });
+    },
+  );
 
   test(
     `seed ${first + 2}: all readers agree with the model while a disk is full`,
-    { skip: needs('linux', 'mounts') },
+    { skip: unlessLong || needs('linux', 'mounts') },
     async (context) => {
       await play(context, first + 2, ['fill the disk', 'fill the disk and its reserve'], { policy: 'loosened' });
     },
@@ -29,7 +33,7 @@ for (const first of process.env.TEST_LONG ? [3, 13, 23] : [3]) {
 
   test(
     `seed ${first + 3}: with a shared database, all readers agree with the model`,
-    { skip: needs('postgres') },
+    { skip: unlessLong || needs('postgres') },
     async (context) => {
       const failures = ['cut the links', 'wipe and restart at once'];
       await play(context, first + 3, failures, { postgres: true, reach: [REACH.mostOperations] });

@@ -6,6 +6,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { unlessLong } from '../../support/needs.js';
 import { until } from '../../support/wait.js';
 import { becomes, numbered, start } from '../support/contacts.js';
 import { PushService, absent, say as publish } from '../support/push.js';
@@ -298,7 +299,7 @@ describe('fair queues', { concurrency: 2 }, () => {
 });
 
 // These would slow the others down until their held requests time out.
-describe('fair queues with thousands of events', { concurrency: 2 }, () => {
+describe('fair queues with thousands of events', { concurrency: 2, skip: unlessLong }, () => {
   test('a user who fills half of the queue has to wait, and others do not', async (t) => {
     const { gate, ann, bo, ofBo } = await startHolding(t, 'messages');
     await sendAll(

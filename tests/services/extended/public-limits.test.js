@@ -1,6 +1,7 @@
 /** The limits of the presets at their real size. */
 
 import assert from 'node:assert/strict';
+import { unlessLong } from '../../support/needs.js';
 import { PUBLIC, Site } from '../support/apps.js';
 import { MIB } from '../support/files.js';
 import { ANY_RATE } from '../support/policy.js';
@@ -35,13 +36,18 @@ async function spend({ device }, mib) {
   for (let spent = 0; spent < mib; spent += 10) await Promise.all(Array.from({ length: 424 }, change));
 }
 
-metered.test('a user of a trusted app stores 1 GiB a day', { 'contacts.enabled': false }, async (app) => {
-  const [eve, bo] = await app.users('eve', 'bo');
-  const note = (user) => user.outcome(say(to(user.welcome.user), 'x'.repeat(30_000)));
-  assert.equal(eve.welcome.rights, undefined);
+metered.test(
+  'a user of a trusted app stores 1 GiB a day',
+  { 'contacts.enabled': false },
+  async (app) => {
+    const [eve, bo] = await app.users('eve', 'bo');
+    const note = (user) => user.outcome(say(to(user.welcome.user), 'x'.repeat(30_000)));
+    assert.equal(eve.welcome.rights, undefined);
 
-  await spend(eve, 950);
-  assert.equal(await note(eve), 'ok');
-  await spend(eve, 100);
-  assert.deepEqual([await note(eve), await note(bo)], ['policy_daily_writes', 'ok']);
-});
+    await spend(eve, 950);
+    assert.equal(await note(eve), 'ok');
+    await spend(eve, 100);
+    assert.deepEqual([await note(eve), await note(bo)], ['policy_daily_writes', 'ok']);
+  },
+  { skip: unlessLong },
+);
