@@ -69,7 +69,8 @@ test('a Chinese search leads to the section, also from an English page', async (
 });
 
 for (const [what, text, title] of [
-  ['a setting', 'retention.unsent', /^Configuration/],
+  ['a setting', 'retention.audit', /^Configuration/],
+  ['a setting for tuning', 'retention.unsent', /^Tuning/],
   ['a metric', 'hongyan_mesh_relayed_bytes_total', /^Metrics/],
   ['a call', 'user/getToken', /^Calls of the server API/],
   ['a part of a Chinese word', '播间', /^基本概念/],
