@@ -5,7 +5,7 @@ import { createECDH, createPublicKey, randomBytes, verify } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import ece from 'http_ece';
-import { metric, settled } from '../../support/admin.js';
+import { levelReached, metric, settled } from '../../support/admin.js';
 import { Cluster } from '../../support/cluster.js';
 import { Device } from '../../support/frame-client.js';
 import { binary } from '../../support/node-process.js';
@@ -22,8 +22,7 @@ export async function startNodes(names, settings = {}) {
   const cluster = new Cluster(binary, names);
   try {
     await cluster.start();
-    for (const node of cluster.nodes.values())
-      await until(async () => (await node.status()).level >= 2, 'feature level 2');
+    await levelReached(...cluster.nodes.values());
   } catch (error) {
     await cluster.stop();
     throw error;
