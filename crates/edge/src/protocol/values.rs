@@ -28,7 +28,7 @@ use std::{
 /// The default `limit` of a search.
 const SEARCH_PAGE: usize = 20;
 
-type Result<T> = std::result::Result<T, ClientError>;
+type Result<T, E = ClientError> = std::result::Result<T, E>;
 
 /// A cursor or an id whose absence means all messages. An empty text is an error: its client has none yet, and
 /// does not mean all.

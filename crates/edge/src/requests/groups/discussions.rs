@@ -1,6 +1,6 @@
 //! Creates and changes discussions. Their members get a notice of each change, as a message.
 
-use super::{Result, call, call_naming, joining, key, managed_by_application};
+use super::{DISCUSSION_PREFIX, Result, call, call_naming, joining, key, managed_by_application};
 use crate::{
     protocol::{Response, errors::ClientError},
     requests::{strangers, texts},
