@@ -68,7 +68,7 @@ impl Topic for CallRequest {
                     Step::End(_) => {}
                     Step::Answer | Step::Relay => check_route(session)?,
                     Step::Get | Step::Refuse(_) | Step::Select(_) | Step::Signal(_) => {
-                        check_enabled(session)?
+                        check_enabled(session)?;
                     }
                 }
                 Ok(Some(Request::Call { conversation, id, device, step }))
