@@ -148,7 +148,7 @@ struct Common<P> {
     /// Notified after each response, because the client may have something to send.
     received: Notify,
     path: String,
-    /// Whether polls can carry frames. Older nodes refuse that.
+    /// Whether polls can carry frames. Cleared if the server refuses that.
     exchanges: Cell<bool>,
     /// Whether a request with messages is in flight. Later ones wait for its response.
     is_sending: Cell<bool>,
