@@ -2,6 +2,7 @@
 //! [uses](super::uses).
 
 use crate::model::{Timestamp, UserId};
+use crate::read::file_state::Cause;
 use serde::{Deserialize, Serialize};
 
 /// The value of the record of a use.
@@ -34,18 +35,6 @@ pub enum Status {
     Moderated,
     /// The subject of a group has had the link.
     Subject,
-}
-
-/// Why the link to a file has ended while its bytes still exist.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub enum Cause {
-    /// Its last message has ended. Only this cause can be undone, by a further message.
-    Unused,
-    /// One of its messages was moderated.
-    Moderated,
-    /// It was deleted, or has reached `files.retention`.
-    Deleted,
 }
 
 /// Whether the recorded uses of a file can end its link.

@@ -37,18 +37,17 @@ mod keeper;
 mod links;
 mod peers;
 mod review;
-mod state;
 mod summary;
 pub mod uses;
 
+pub use crate::read::file_state::{Cause, Hidden, State, ends_link};
 pub use copy::{CopyState, Digest, Readings, Stamp};
 pub use expiry::{Ending, Lifetimes};
-pub use fate::{Cause, Standing, Status, Use, fate};
+pub use fate::{Standing, Status, Use, fate};
 pub use fault::Fault;
 pub use holds::{Holds, reported};
 pub use keeper::{Keeper, Options};
 pub use links::{has_links, linked, links_in, named_by};
-pub use state::{Hidden, State, ends_link};
 pub use summary::Summary;
 
 use crate::model::{NodeId, UserId};

@@ -16,6 +16,7 @@ mod conversations;
 mod copies;
 mod directory;
 mod dismissals;
+pub mod file_state;
 mod find;
 pub mod friends;
 mod groups;

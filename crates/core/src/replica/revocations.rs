@@ -3,8 +3,8 @@
 //! A node that knows of a revocation and cannot store it serves nobody (R8 in ARCHITECTURE.md).
 
 use crate::{
-    files::ends_link,
     log::{Body, FactKey, MemberSetting, Table},
+    read::file_state::ends_link,
 };
 
 /// Whether an item is a revocation: a fact that ends somebody's access, or deletes a file or an hourly log.

@@ -1,7 +1,7 @@
 //! The fields of a file's record that decide whether its download link works.
 
-use super::Cause;
-use crate::{log::Fact, read::records};
+use super::records;
+use crate::log::Fact;
 use serde::{Deserialize, Serialize};
 
 /// The state of a file or an upload.
@@ -13,6 +13,18 @@ pub enum State {
     /// All bytes are stored.
     Complete,
     /// The link is dead, but the bucket may still have the bytes.
+    Deleted,
+}
+
+/// Why the link to a file has ended while its bytes still exist.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Cause {
+    /// Its last message has ended. Only this cause can be undone, by a further message.
+    Unused,
+    /// One of its messages was moderated.
+    Moderated,
+    /// It was deleted, or has reached `files.retention`.
     Deleted,
 }
 
