@@ -125,13 +125,14 @@ impl Service {
         load::wait_until_idle(sessions, nodes).await?;
 
         let delivered = shared.delivered.take();
-        let (_, times) = shared.take_times();
+        let (answers, times) = shared.take_times();
         let rate = delivered as f64 / used.seconds;
 
         let mut round = Vec::new();
         let mut add = |key, label, value| round.push(Figure { key, label, value });
         add("messages_per_second", "delivered, messages/s", rate);
         add("text_mb_per_second", "delivered text, MB/s", rate * plan.load.size as f64 / 1e6);
+        add("ack_p50_ms", "send to ok, p50, ms", answers.p50 / 1_000.0);
         add("p50_ms", "send to receive, p50, ms", times.p50 / 1_000.0);
         add("p99_ms", "send to receive, p99, ms", times.p99 / 1_000.0);
         let cpu = used.server_cpu.unwrap_or_default() * 1e6 / delivered.max(1) as f64;
