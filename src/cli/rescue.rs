@@ -36,6 +36,9 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
     }
 
     let request = config.data_directory().rescue();
+    // If only the database is left, this machine has no data directory yet.
+    disk::create_directory(&config.data)
+        .with_context(|| format!("cannot create {}", config.data.display()))?;
     disk::replace(&request, &[]).with_context(|| format!("cannot write {}", request.display()))?;
     if !installation::is_control() {
         return Ok(output::line(&format!(
