@@ -3,7 +3,7 @@
 //! A service or a container cannot be started once with a flag, so the request is a file in the data
 //! directory.
 
-use super::{UsageError, installation, output};
+use super::{UsageError, installation, output, owner};
 use anyhow::{Context as _, bail, ensure};
 use clap::Args;
 use hongyan_config::Config;
@@ -37,8 +37,14 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
 
     let request = config.data_directory().rescue();
     // If only the database is left, this machine has no data directory yet.
-    disk::create_directory(&config.data)
-        .with_context(|| format!("cannot create {}", config.data.display()))?;
+    if installation::is_control() {
+        installation::create_data_directory(config)?;
+    } else if !config.data.exists() {
+        // Root would create a directory that the node cannot use.
+        owner::adopt(config.data.parent().unwrap_or(&config.data));
+        disk::create_directory(&config.data)
+            .with_context(|| format!("cannot create {}", config.data.display()))?;
+    }
     disk::replace(&request, &[]).with_context(|| format!("cannot write {}", request.display()))?;
     if !installation::is_control() {
         return Ok(output::line(&format!(
