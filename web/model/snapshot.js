@@ -12,8 +12,8 @@ import { nextSeq } from './thread.js';
 /** @typedef {import('./store.js').Store} Store */
 /** @typedef {import('./types.js').Message} Message */
 
-/** Snapshots of another format are ignored. */
-const FORMAT = 2;
+/** Snapshots of another format are ignored. So are those without `hasAudiences`, which hide who may see a message. */
+const FORMAT = 1;
 const MAX_CONVERSATIONS = 100;
 /** Messages per conversation. */
 export const MAX_MESSAGES = 30;
@@ -99,6 +99,7 @@ export function takeSnapshot(store) {
   const blocked = [...users].filter((id) => people.blocked.has(id));
   return {
     format: FORMAT,
+    hasAudiences: true,
     me: people.me,
     people: named(users, people),
     remarks,
@@ -149,7 +150,7 @@ function shortened(m) {
  * @returns {boolean} whether the snapshot was usable
  */
 export function restoreSnapshot(store, snapshot) {
-  if (snapshot?.format !== FORMAT) return false;
+  if (snapshot?.format !== FORMAT || !snapshot.hasAudiences) return false;
   store.people.me = snapshot.me;
   store.people.remember(snapshot.people);
   store.people.setRemarks(new Map(snapshot.remarks));
