@@ -325,6 +325,16 @@ mod tests {
     }
 
     #[test]
+    fn only_operators_change_the_provider() {
+        let of_provider: Vec<_> =
+            SETTINGS.iter().filter(|setting| setting.name.starts_with("oidc.")).collect();
+        assert!(!of_provider.is_empty());
+        for setting in of_provider {
+            assert!(setting.needs_operator, "{}", setting.name);
+        }
+    }
+
+    #[test]
     fn each_webhook_has_a_setting() {
         let hooks: BTreeSet<_> = SETTINGS.iter().filter_map(AppSetting::webhook).collect();
         assert_eq!(hooks, BTreeSet::from(Hook::ALL));

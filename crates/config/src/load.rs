@@ -428,6 +428,14 @@ mod tests {
     }
 
     #[test]
+    fn a_fraction_is_refused_with_its_reason() {
+        for value in [Value::Float(0.5), Value::from("0.5")] {
+            let text = validate("limits.content", &value).unwrap_err().to_string();
+            assert!(text.ends_with("bytes. Write a whole number"), "{text}");
+        }
+    }
+
+    #[test]
     fn conflicts_are_only_reported_between_valid_values() {
         let (_directory, conflict) =
             sources(None, &[("HONGYAN_LISTEN", "0.0.0.0:80")], &[("dev_login", "true")]);

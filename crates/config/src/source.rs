@@ -328,6 +328,19 @@ mod tests {
     use super::*;
 
     #[test]
+    fn a_file_can_set_each_field_of_an_app() {
+        let mut expected = App::default();
+        // A file that names `before_send_failure` needs this URL.
+        expected.webhooks.before_send = "https://example.com/check".into();
+
+        let mut app = App::default();
+        for (field, value) in toml::Table::try_from(&expected).unwrap() {
+            assert_eq!(set_field(&mut app, &field, value), Ok(()), "{field}");
+        }
+        assert_eq!(app, expected);
+    }
+
+    #[test]
     fn a_syntax_error_names_its_line_and_shows_no_value() {
         let directory = tempfile::tempdir().unwrap();
         let path = directory.path().join("c.toml");

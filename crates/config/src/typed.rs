@@ -80,6 +80,11 @@ pub(super) fn hint(kind: &Kind, value: &Value) -> String {
     if matches!(kind, Kind::Integer(..) | Kind::Duration(..)) && texts().any(has_unit) {
         return ". Write only the number, without a unit or separators".into();
     }
+
+    let is_fraction = |text: &str| text.contains('.') && text.parse::<f64>().is_ok();
+    if matches!(kind, Kind::Integer(..)) && (value.is_float() || texts().any(is_fraction)) {
+        return ". Write a whole number".into();
+    }
     String::new()
 }
 
