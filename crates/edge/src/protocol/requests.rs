@@ -203,7 +203,10 @@ impl ClientRequest {
     /// Whether it changes or uses what only a lasting session has: a stream that is being written, a call, a
     /// subscription to presence, or the stay in a chatroom. Such a request cannot be a single request.
     pub(super) const fn needs_session(&self) -> bool {
-        use {MessageRequest as Message, UserRequest as User};
+        use {
+            ConversationRequest as Chat, GroupRequest as Group, MessageRequest as Message,
+            UserRequest as User,
+        };
         match self {
             Self::Messages(Message::Piece { .. })
             | Self::Calls(_)
@@ -213,10 +216,19 @@ impl ClientRequest {
             Self::Messages(Message::Send(_) | Message::Recall { .. } | Message::Amend(..))
             | Self::Users(User::Block(_) | User::Unblock(_) | User::Blocks | User::IsBlocked(_))
             | Self::Users(User::Names { .. } | User::Find(..) | User::Profile | User::SetProfile(..))
-            | Self::Conversations(_)
-            | Self::Push(_)
-            | Self::Groups(_)
-            | Self::Moderation(_)
+            | Self::Conversations(Chat::History { .. } | Chat::HistoryAt { .. } | Chat::Imported(..))
+            | Self::Conversations(
+                Chat::List { .. } | Chat::Get(..) | Chat::Unread { .. } | Chat::Search(_),
+            )
+            | Self::Conversations(Chat::Read { .. } | Chat::MarkUnread(_))
+            | Self::Conversations(Chat::Setting { .. } | Chat::Permission(_))
+            | Self::Push(PushRequest::Key | PushRequest::Register(_) | PushRequest::Unregister(_))
+            | Self::Groups(Group::List { .. } | Group::Members { .. } | Group::Readers(..))
+            | Self::Groups(
+                Group::Create { .. } | Group::Add { .. } | Group::Remove(..) | Group::Set { .. },
+            )
+            | Self::Moderation(ModerationRequest::Moderate(..))
+            | Self::Moderation(ModerationRequest::Report { .. } | ModerationRequest::ReportUser { .. })
             | Self::Contacts(_) => false,
         }
     }

@@ -51,8 +51,10 @@ impl Topic for CallRequest {
     }
 
     fn texts(&mut self) -> Texts<'_> {
-        // The node writes the text of a record, and only programs read signals.
-        Texts::default()
+        match self {
+            // The node writes the text of a record, and only programs read signals.
+            Self::Dial(_) | Self::Step(..) => Texts::default(),
+        }
     }
 
     fn convert(self, session: &Arc<Session>, _: u64) -> Converted {

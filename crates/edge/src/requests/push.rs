@@ -42,7 +42,9 @@ impl Topic for PushRequest {
     }
 
     fn texts(&mut self) -> Texts<'_> {
-        Texts::default()
+        match self {
+            Self::Key | Self::Register(_) | Self::Unregister(_) => Texts::default(),
+        }
     }
 
     fn convert(self, session: &Arc<Session>, r: u64) -> Converted {
