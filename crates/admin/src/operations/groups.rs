@@ -14,7 +14,7 @@ use hongyan_config::console::Role;
 use hongyan_core::{
     account::Account,
     contacts::groups::{Group, MemberDetails},
-    log::{GroupKey, GroupSetting, MemberSetting},
+    log::{GroupKey, GroupSetting},
     model::{Conversation, Kind, Timestamp, UserKey},
     read::{self, Named, Subject, View},
     store::Result as StoreResult,
@@ -208,15 +208,14 @@ fn describe_member(
     joined: Timestamp,
     now: Timestamp,
 ) -> StoreResult<Member> {
-    let mute = read::member_setting(view, group, MemberSetting::Muted, user.id())?;
-    let muted_until = mute.and_then(|fact| fact.time()).filter(|until| *until > now);
+    let mute = read::restrictions::mute_in_one(view, group, user, now)?;
     Ok(Member {
         id: user.id().into(),
         name: read::profile(view, user)?.name,
         role: hosted.map(|hosted| word(hosted.role_of_member(user.id()))),
         nickname: MemberDetails::read(view, group, user)?.nickname,
         joined: joined.millis(),
-        muted_until: muted_until.map(Timestamp::end_millis),
+        muted_until: mute.map(|mute| mute.until.end_millis()),
         is_removed: Account::read(view, user)?.is_removed,
     })
 }

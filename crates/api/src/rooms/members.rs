@@ -13,7 +13,7 @@ use hongyan_api_framework::{
     time::datetime,
 };
 use hongyan_core::{
-    log::{GroupKey, MemberSetting},
+    log::GroupKey,
     model::UserKey,
     read::{self, Member},
     replica::{Answer, Request},
@@ -109,8 +109,7 @@ impl Join {
         let now = context.hub.now();
         let banned = context.hub.read(move |view| {
             for user in users {
-                let ban = read::member_setting(view, &key, MemberSetting::Banned, user.id())?;
-                if ban.and_then(|ban| ban.time()).is_some_and(|until| until > now) {
+                if read::is_banned(view, &key, user.id(), now)? {
                     return Ok(true);
                 }
             }

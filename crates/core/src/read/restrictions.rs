@@ -206,10 +206,17 @@ impl Barriers {
         if let Some(blocker) = &self.blocker {
             return Some(Refused::Blocked { to: blocker.clone() });
         }
-        if self.restriction?.reason == Reason::NotFriends {
-            return Some(Refused::strangers(to));
+        match self.restriction?.reason {
+            Reason::NotFriends => Some(Refused::strangers(to)),
+            // Only the first two occur here. The others have their own checks and refusals.
+            Reason::Muted
+            | Reason::ReadOnly
+            | Reason::OutOfScope
+            | Reason::Banned
+            | Reason::NotMember
+            | Reason::SlowMode
+            | Reason::Limit(_) => Some(Refused::Muted { group: to.clone() }),
         }
-        Some(Refused::Muted { group: to.clone() })
     }
 
     /// Why the message of a back end that asks for checks is refused. Mutes do not stop its private messages.
