@@ -1,8 +1,7 @@
 //! Dismisses groups and closes chatrooms.
 //!
-//! An ordinary dismissal removes the members, and then writes the fact that ends the group. A
-//! [*final*](dismissal) one also covers the members that were added at a node which is cut off. The dismissal
-//! of a group is final, and that of a discussion is not.
+//! The dismissal of a discussion removes the members, and then writes the fact that ends it. That of a group
+//! is [*final*](dismissal): it also covers the members that were added at a node which is cut off.
 //!
 //! For a final dismissal, the fact comes first: a group whose members leave one by one would have a new owner
 //! in between. A record, written with it, marks the removal of the members as *pending*. Every node that
@@ -58,13 +57,13 @@ impl Hub {
         let hub = self.without_quota();
         let _locks = self.lock([&group.key]).await;
         if group.kind == Kind::Group {
-            return hub.dismiss_at_once(group, Vec::new()).await;
+            return hub.dismiss_finally(group, Vec::new()).await;
         }
-        hub.dismiss_gradually(group).await
+        hub.dismiss_discussion(group).await
     }
 
     /// Removes the members page by page, and then writes the dismissal.
-    async fn dismiss_gradually(&self, group: &GroupKey) -> Result<(), ActionError> {
+    async fn dismiss_discussion(&self, group: &GroupKey) -> Result<(), ActionError> {
         let mut next = Some(Arc::<str>::default());
         while let Some(after) = next {
             let key = group.clone();
@@ -76,45 +75,55 @@ impl Hub {
         }
 
         self.end_group(group).await?;
-        self.remove_dismissed(vec![group.clone()]).await?;
+        self.remove_dismissed_members(vec![group.clone()]).await?;
         Ok(())
     }
 
     /// Ends a chatroom, or a group without members. A later one with the same id has none of its messages and
-    /// settings. Those that [outlast a chatroom](read::outlasts_room) stay, even if this node lacks them.
+    /// settings.
     pub async fn end_group(&self, group: &GroupKey) -> Result<(), ActionError> {
+        if group.kind == Kind::Chatroom {
+            return self.end_chatroom(group).await;
+        }
+
         let key = group.clone();
+        let settings = self.read(move |view| read::all_settings(view, &key)).await?;
+        let dismissal = self.dismissal_fact(group);
+        self.remove_facts(&settings).await?;
+        self.set(vec![dismissal]).await?;
+        Ok(())
+    }
+
+    /// The settings that [outlast a chatroom](read::outlasts_room) stay, even if this node lacks them.
+    async fn end_chatroom(&self, room: &GroupKey) -> Result<(), ActionError> {
+        let key = room.clone();
         let read =
             self.read(move |view| Ok((read::all_settings(view, &key)?, read::penalties_since(view, &key)?)));
         let (mut settings, penalties_since) = read.await?;
 
-        let (dismissal_key, mut dismissal_value) = self.dismissal_fact(group);
-        if group.kind == Kind::Chatroom {
-            let keeps_restriction = self.try_level(RESTRICTION_LEVEL).await?;
-            let is_restriction = |key: &FactKey| matches!(key, FactKey::Group(GroupSetting::NeedsToken, _));
-            settings.retain(|key| !read::outlasts_room(key) || (is_restriction(key) && !keeps_restriction));
-            // The value of a dismissal is usually a `Time`. A `Number` means that these settings stay, and is
-            // the time from which on they are valid.
-            dismissal_value = Some(FactValue::Number(penalties_since.0));
-        }
+        let keeps_restriction = self.try_level(RESTRICTION_LEVEL).await?;
+        let is_restriction = |key: &FactKey| matches!(key, FactKey::Group(GroupSetting::NeedsToken, _));
+        settings.retain(|key| !read::outlasts_room(key) || (is_restriction(key) && !keeps_restriction));
         self.remove_facts(&settings).await?;
 
-        let mut facts = vec![(dismissal_key, dismissal_value)];
-        if group.kind == Kind::Chatroom {
-            facts.push((FactKey::Group(GroupSetting::Created, group.clone()), None));
-        }
+        // The value of a dismissal is usually a `Time`. A `Number` means that these settings stay, and is the
+        // time from which on they are valid.
+        let facts = vec![
+            (
+                FactKey::Group(GroupSetting::Dismissed, room.clone()),
+                Some(FactValue::Number(penalties_since.0)),
+            ),
+            (FactKey::Group(GroupSetting::Created, room.clone()), None),
+        ];
         self.set(facts).await?;
-
-        if group.kind == Kind::Chatroom {
-            self.remove_ended_attributes(Some(group)).await?;
-        }
+        self.remove_ended_attributes(Some(room)).await?;
         Ok(())
     }
 
     /// Writes the dismissal together with the further requests in `events`, and then removes the members.
     ///
     /// The caller must hold the lock of the group: this reads and rewrites the node's record of dismissals.
-    pub(crate) async fn dismiss_at_once(
+    pub(crate) async fn dismiss_finally(
         &self,
         group: &GroupKey,
         events: Requests,
@@ -123,20 +132,18 @@ impl Hub {
         let (settings, hosted) =
             self.read(move |view| Ok((read::all_settings(view, &key)?, Group::read(view, &key)?))).await?;
 
-        // In this order: remove the settings, mark the dismissal as pending, record it as final (only groups),
-        // and end the group.
+        // In this order: remove the settings, mark the dismissal as pending, record it as final, and end
+        // the group.
         let mut facts: Vec<_> = settings.into_iter().map(|key| (key, None)).collect();
         facts.push((pending_key(group), Some(FactValue::Text("true".into()))));
-        if group.kind == Kind::Group {
-            let key = dismissal::key(group, self.node());
-            let (previous, key) = self.read(move |view| Ok((view.store.fact(&key)?, key))).await?;
-            facts.push((key, Some(dismissal::value(previous.as_ref()))));
-        }
+        let key = dismissal::key(group, self.node());
+        let (previous, key) = self.read(move |view| Ok((view.store.fact(&key)?, key))).await?;
+        facts.push((key, Some(dismissal::value(previous.as_ref()))));
         facts.push(self.dismissal_fact(group));
         self.write([self.requests_to_set(facts).await?, events].concat()).await?;
 
         self.report_unused(hosted.and_then(|hosted| hosted.picture()));
-        self.remove_dismissed(vec![group.clone()]).await?;
+        self.remove_dismissed_members(vec![group.clone()]).await?;
         self.complete(group).await
     }
 
@@ -154,7 +161,7 @@ impl Hub {
     }
 
     /// Removes the members who have joined these groups before their dismissal. Returns their number.
-    pub async fn remove_dismissed(&self, groups: Vec<GroupKey>) -> Result<usize, ActionError> {
+    pub async fn remove_dismissed_members(&self, groups: Vec<GroupKey>) -> Result<usize, ActionError> {
         let read = self.read(move |view| {
             let mut leaves = Vec::new();
             for group in groups {
@@ -171,7 +178,7 @@ impl Hub {
 
     /// Removes the members and records of earlier groups with this id. It leaves a new group alone.
     async fn complete(&self, group: &GroupKey) -> Result<(), ActionError> {
-        let has_removed = self.remove_dismissed(vec![group.clone()]).await? > 0;
+        let has_removed = self.remove_dismissed_members(vec![group.clone()]).await? > 0;
 
         let key = group.clone();
         let read = self.read(move |view| {

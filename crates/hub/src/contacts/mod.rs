@@ -117,7 +117,7 @@ impl Hub {
             // The events share a commit with the last writes of the change.
             if let Some(group) = dismissed {
                 self.write(requests).await?;
-                self.without_quota().dismiss_at_once(&group, event_requests).await?;
+                self.without_quota().dismiss_finally(&group, event_requests).await?;
             } else {
                 requests.extend(event_requests);
                 self.write(requests).await?;

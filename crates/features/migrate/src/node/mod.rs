@@ -287,7 +287,7 @@ impl Importer {
         let is_written = rules.settings.mode == Mode::Import;
         if is_written {
             self.write(requests).await?;
-            self.hub.remove_dismissed(groups).await?;
+            self.hub.remove_dismissed_members(groups).await?;
         }
 
         let settling = self.hub.read(move |view| {
