@@ -71,7 +71,7 @@ struct Arguments {
     command: Option<Command>,
 }
 
-/// All commands. Each has a module.
+/// All commands.
 #[derive(Debug, Subcommand)]
 enum Command {
     /// Run a node (default)

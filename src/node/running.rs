@@ -198,7 +198,7 @@ impl Running {
     /// Stops the state machine, the links and the tasks. Returns a [`Restart`] if the node has to start
     /// again.
     ///
-    /// A node normally leaves the cluster first. One that heals leaves last.
+    /// A node normally announces its stop first. One that heals does so last.
     pub async fn stop(mut self) -> anyhow::Result<Option<Restart>> {
         let Components { lifecycle, upkeep, .. } = &self.components;
 
@@ -208,7 +208,7 @@ impl Running {
             _ => None,
         };
         if healing.is_none() {
-            self.leave_cluster().await;
+            self.announce_stop().await;
         }
 
         // Stores what the next start has to know about the clock. A failure only makes that start more
@@ -221,7 +221,7 @@ impl Running {
         let mut restart = lifecycle.restarts().then(Restart::default);
         if let Some(healing) = healing {
             restart = healing.confirm().await;
-            self.leave_cluster().await;
+            self.announce_stop().await;
         }
         self.close_links().await;
 
@@ -239,8 +239,8 @@ impl Running {
         stopped.map(|()| restart)
     }
 
-    /// Tells the other nodes that this one leaves.
-    async fn leave_cluster(&self) {
+    /// Tells the other nodes that this one stops, which ends its links. It stays a member of the cluster.
+    async fn announce_stop(&self) {
         if let Some(mesh) = &self.mesh {
             mesh.handle.leave().await;
         }

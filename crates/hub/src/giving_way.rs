@@ -55,8 +55,8 @@ impl Load {
         if now.at >= self.busy_until {
             return Duration::ZERO;
         }
-        // A thread uses `allowed_cores` if `work / (work + pause)` equals that number. From one core on, it
-        // needs no pause.
+        // A thread uses `allowed_cores` if `work / (work + pause)` equals that number. If a whole core is
+        // allowed, it needs no pause.
         let allowed_cores = share * self.cores as f64;
         work.mul_f64((1.0 / allowed_cores - 1.0).max(0.0))
     }

@@ -156,11 +156,11 @@ impl List {
                     self.role.is_none_or(|role| role.0 == 0 || role.0 == group.role_of_member(id) as u64)
                 });
 
-                let sorted = members.iter().filter_map(|(id, joined)| {
+                let with_positions = members.iter().filter_map(|(id, joined)| {
                     Some((paging::by_time(*joined, id), (self.group.sibling(id).ok()?, *joined)))
                 });
                 let total = members.len();
-                let page = wanted.of(sorted.collect());
+                let page = wanted.of(with_positions.collect());
 
                 let rows = page.rows.iter().map(|(user, joined)| describe(view, &group, user, *joined));
                 let rows = rows.collect::<Result<Vec<_>, _>>()?;

@@ -170,7 +170,7 @@ impl Replica {
     /// A fact about the cluster was stored, or is on its way to the disk.
     pub(super) fn cluster_fact(&mut self, turn: &mut Turn, key: &FactKey, fact: &Fact) {
         self.cluster.set(turn, key, fact);
-        self.replication.ignore(self.cluster.forgotten().map(|(node, _)| node));
+        self.replication.set_forgotten(self.cluster.forgotten().map(|(node, _)| node));
     }
 
     /// Periodic work: raises the level if possible, and takes back forgotten nodes that have returned.

@@ -23,8 +23,11 @@ use std::time::Duration;
 const MIN_KEY_BYTES: usize = 32;
 
 /// The fields of an app, and those of its `webhooks`, that are stored even with their defaults. Release 0.6
-/// reads a missing `before_send_failure` as `"pass"`. New settings are not added here, so that an older node
-/// reads each app that does not use them.
+/// reads a missing `before_send_failure` as `"pass"`. New settings are not added here.
+///
+/// Defaults are omitted only at the top level and in `webhooks`. Any other table is stored whole or not at
+/// all, and `oidc` and `profile` are always stored. An older node thus finds a new key of such a table even
+/// in apps that do not set it.
 const ALWAYS_STORED: [&str; 7] = ["key", "secret", "name", "disabled", "webhooks", "oidc", "profile"];
 const ALWAYS_STORED_OF_WEBHOOKS: [&str; 7] = [
     "messages",

@@ -20,7 +20,7 @@ impl Replication {
     }
 
     /// Replaces the nodes that are forgotten.
-    pub fn ignore(&mut self, forgotten: impl Iterator<Item = NodeId>) {
+    pub fn set_forgotten(&mut self, forgotten: impl Iterator<Item = NodeId>) {
         self.forgotten = forgotten.collect();
         self.unlinked.retain(|node, _| !self.forgotten.contains(node));
     }

@@ -8,7 +8,8 @@ use std::collections::BTreeMap;
 pub struct Cell {
     /// Empty if there is no value.
     pub text: String,
-    /// Whether it is a JSON string, which no program has taken for a number.
+    /// Whether the file marks it as text, so that no program has taken it for a number: a JSON string or
+    /// document, `="007"` or `ObjectId(…)`.
     pub is_string: bool,
 }
 
@@ -25,9 +26,11 @@ impl Cell {
 
     /// The text that [`Self::of_csv`] reads as this cell.
     pub fn to_csv(&self) -> String {
-        let is_number = self.text.contains(['.', ',']) && self.text.starts_with(|c: char| c.is_ascii_digit());
-        let is_ambiguous =
-            is_number || self.text.contains(r"\\") || Self::of_csv(&self.text).text != self.text;
+        let may_be_formatted_number =
+            self.text.contains(['.', ',']) && self.text.starts_with(|c: char| c.is_ascii_digit());
+        let is_ambiguous = may_be_formatted_number
+            || self.text.contains(r"\\")
+            || Self::of_csv(&self.text).text != self.text;
         if self.is_string && is_ambiguous { format!("=\"{}\"", self.text) } else { self.text.clone() }
     }
 
