@@ -228,7 +228,7 @@ pub static KEYS: &[Key] = &[
          only"),
     key("store.ca", Kind::Path { empty: true },
         "PEM file with the certificate of the database server, or of its authority. It turns \
-         [TLS](region.md#tls) on. Empty: those that the system trusts"),
+         [TLS](region.md#tls) on. Empty: `sslmode` in `store.url` decides, and by default nothing is verified"),
     key("store.max_size", Kind::Integer(0..=1_073_741_824, "MiB"),
         "Largest size of the database. Beyond it, the nodes refuse messages. 0: no limit"),
     tuning("store.cache_size", Kind::Integer(8..=65_536, "MiB"),
