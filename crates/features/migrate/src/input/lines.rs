@@ -4,7 +4,8 @@ use std::io::{self, BufRead};
 
 /// Longest line, in bytes. It has room for the largest content, written as a JSON string.
 pub(super) const MAX_LINE: usize = 4 << 20;
-const NOT_UTF8: &str = "the line is not valid UTF-8. Name the encoding of the file, as in --encoding gbk";
+pub(super) const MISFIT: &str = "the line is not valid UTF-8, or does not fit --encoding. Correct it if it is \
+                                 damaged. Name another encoding only if the whole file was saved in it";
 
 /// A line, without its end.
 #[derive(Clone)]
@@ -85,7 +86,7 @@ impl<R: BufRead> Iterator for Lines<R> {
             }
         };
         let text = String::from_utf8(bytes).unwrap_or_else(|invalid| {
-            error.get_or_insert_with(|| NOT_UTF8.into());
+            error.get_or_insert_with(|| MISFIT.into());
             String::from_utf8_lossy(invalid.as_bytes()).into_owned()
         });
         Some(Line { number: self.number, text, error })

@@ -12,6 +12,7 @@ use super::{
     time,
 };
 use crate::batch::{Outcome, Reason, Sent};
+use encoding_rs::{Encoding, UTF_8};
 use flate2::read::MultiGzDecoder;
 use hongyan_core::model::Kind;
 use serde::Deserialize;
@@ -277,8 +278,15 @@ impl Logs {
             return sink(place.clone(), Entry::failed(why));
         }
 
-        let text = encoding::decode(start.as_slice().chain(log), self.options.encoding);
         let has_header_of_rejected = String::from_utf8_lossy(&start).contains(rejected::ERROR);
+        if let Some(named) = self.options.encoding.filter(|named| *named != UTF_8)
+            && Encoding::for_bom(&start).is_none()
+            && let Err(why) = encoding::read_checked(&mut start, &mut log, named)
+        {
+            return sink(place.clone(), Entry::failed(why));
+        }
+
+        let text = encoding::decode(start.as_slice().chain(log), self.options.encoding);
         if has_header_of_rejected {
             self.read_rejected(text, place, sink)
         } else {

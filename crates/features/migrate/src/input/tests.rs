@@ -395,6 +395,50 @@ fn a_named_encoding_is_used() {
 }
 
 #[test]
+fn a_byte_order_mark_overrides_the_named_encoding() {
+    let gbk = Options { encoding: Some(encoding_rs::GBK), ..options() };
+    let (users, outcomes) = read("\u{feff}userId,name\nann,张三\n", table(&rows::USERS, gbk));
+    assert_eq!((users, outcomes), (vec![user("ann", "张三")], Vec::new()));
+}
+
+#[test]
+fn bytes_that_do_not_fit_the_named_encoding_fail_their_row() {
+    let gbk = Options { encoding: Some(encoding_rs::GBK), ..options() };
+    let (users, outcomes) = read(b"userId,name\nann,\xd5\nbo,\xd5\xc5\ncy,\xd5", table(&rows::USERS, gbk));
+    assert_eq!(users, [user("bo", "张")]);
+    assert_failures(&outcomes, &[2, 4].map(|line| (line, "does not fit --encoding")));
+}
+
+#[test]
+fn no_line_of_a_log_is_read_in_a_wrong_encoding() {
+    let line = |text: &[u8]| {
+        let start = br#"{"fromUserId":"a","targetId":"b","targetType":1,"classname":"c","timestamp":1642750828921,"msgUID":"A","content":""#;
+        [&start[..], text, &b"\"}\n"[..]].concat()
+    };
+    let gbk = Logs { key: "app".into(), options: Options { encoding: Some(encoding_rs::GBK), ..options() } };
+    let as_gbk = |bytes: &[u8]| read(bytes, |path, sink| gbk.read_file(path, sink));
+    let (utf8, cut) = (line("你好".as_bytes()), line(b"\xe5\x90"));
+    // These two characters of GBK are also valid UTF-8.
+    let real = line(&encoding_rs::GBK.encode("叶平").0);
+
+    let damaged = [utf8.clone(), cut].concat();
+    assert_failures(&logs(&damaged).1, &[(2, "Correct it if it is damaged")]);
+    for (bytes, cause) in [
+        (damaged, "Leave out --encoding"),
+        (utf8, "Leave out --encoding"),
+        ([real.clone(), line(b"\xd5")].concat(), "line 2 is not valid GBK"),
+    ] {
+        let (messages, outcomes) = as_gbk(&bytes);
+        assert!(messages.is_empty());
+        assert_failures(&outcomes, &[(0, cause)]);
+    }
+
+    let (messages, outcomes) = as_gbk(&real.repeat(1_000));
+    assert_eq!((messages.len(), outcomes), (1_000, Vec::new()));
+    assert!(messages.iter().all(|message| message.content.contains("叶平")));
+}
+
+#[test]
 fn columns_are_mapped_and_rows_filtered() {
     let filter =
         |column: &str, is_equal, value: &str| Filter { column: column.into(), is_equal, value: value.into() };
