@@ -104,10 +104,11 @@ pub(super) fn file(path: &Path) -> Parsed {
 
 /// Describes an error at the start of `rest`. The error's `Display` would quote the line, and with it secrets.
 fn syntax_error(error: &toml::de::Error, rest: &str) -> String {
-    match rest.chars().next().and_then(lookalike) {
+    let cause = match rest.chars().next().and_then(lookalike) {
         Some(name) => format!("the line contains {name}. Type it again with ASCII characters"),
-        None => format!("{}. Settings have the form key = 1 or key = \"text\"", error.message().trim()),
-    }
+        None => error.message().trim().to_owned(),
+    };
+    format!("{cause}. Settings have the form key = 1 or key = \"text\"")
 }
 
 impl Parsed {
@@ -359,6 +360,7 @@ mod tests {
             assert!(problems.contains("c.toml:2: "), "{problems}");
             assert!(problems.contains("key = \"text\""), "{problems}");
             assert!(!problems.contains("hunter2"), "{problems}");
+            assert_eq!(problems.contains("a typographic quote"), line.contains('“'), "{problems}");
         }
     }
 }

@@ -98,6 +98,7 @@ pub(super) fn lookalike(character: char) -> Option<String> {
             "an invisible character"
         }
         '\u{2010}'..='\u{2015}' | '\u{2212}' => "a typographic dash",
+        '\u{2018}'..='\u{201f}' => "a typographic quote",
         '\u{3001}' | '\u{3002}' | '\u{3010}' | '\u{3011}' | '\u{ff01}'..='\u{ff5e}' => {
             "a full-width character"
         }
