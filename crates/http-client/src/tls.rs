@@ -37,6 +37,7 @@ pub fn tls_config(extra: &[CertificateDer<'static>]) -> Result<ClientConfig, rus
     // The verifier would skip an invalid one.
     extra.iter().try_for_each(|root| RootCertStore::empty().add(root.clone()))?;
     let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
+    // Operators also add their own certificates to those of the system.
     let own = [trusted(), extra.to_vec()].concat();
     let verifier =
         Verifier::new(Verification::Web, own, Vec::new(), provider.signature_verification_algorithms);

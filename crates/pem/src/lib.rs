@@ -10,10 +10,7 @@ mod verifier;
 pub use text::{describe_io, read_text};
 pub use verifier::{Verification, Verifier};
 
-use rustls::pki_types::{
-    CertificateDer, PrivateKeyDer,
-    pem::{PemObject, SectionKind},
-};
+use rustls::pki_types::{CertificateDer, PrivateKeyDer, pem::PemObject};
 use std::{io, path::Path};
 use x509_parser::asn1_rs::{Any, FromDer as _};
 
@@ -96,16 +93,26 @@ pub fn parse_private_key(bytes: &[u8]) -> Result<PrivateKeyDer<'static>, Error> 
     }
 }
 
+/// The text of a PEM file. What is between its blocks can have any encoding.
+fn pem_text(bytes: &[u8]) -> String {
+    // Files that were joined can have several byte order marks, parts in UTF-16, and no line end between them.
+    let text = encoding_rs::UTF_8.decode(bytes).0.replace(['\u{feff}', '\0'], "");
+    text.replace('\u{a0}', " ").replace("----------BEGIN ", "-----\n-----BEGIN ")
+}
+
 /// The PEM blocks whose label ends with `label`.
 fn blocks<T: PemObject>(bytes: &[u8], label: &str) -> Result<Vec<T>, Error> {
-    // Text between blocks can have any encoding. Files that were joined have several byte order marks.
-    let text = encoding_rs::UTF_8.decode(bytes).0.replace('\u{feff}', "");
+    let text = pem_text(bytes);
     if text.trim().is_empty() {
         return Err(Error::Empty);
     }
 
-    // The parser skips a block whose first line it does not recognise.
-    let markers = text.matches(&format!("{label}-----")).count();
+    // The parser skips a block whose first line it does not recognise. Its markers have kept their words or
+    // their dashes.
+    let lines = text.split(['\r', '\n']).filter(|line| line.contains(label) && !line.contains("REQUEST"));
+    let words = lines.flat_map(|line| line.split(|c: char| !c.is_ascii_alphabetic()));
+    let by_words = words.filter(|word| matches!(*word, "BEGIN" | "END")).count();
+    let markers = by_words.max(text.matches(&format!("{label}-----")).count());
     match T::pem_slice_iter(text.as_bytes()).collect::<Result<Vec<_>, _>>() {
         Ok(blocks) if markers == 2 * blocks.len() => Ok(blocks),
         _ if text.contains("ENCRYPTED") => Err(Error::Encrypted),
@@ -125,16 +132,24 @@ const fn is_pkcs12(der: &[u8]) -> bool {
 
 /// What a file contains, for an error that begins with "the file contains no …, but".
 fn describe(bytes: &[u8]) -> &'static str {
-    match <(SectionKind, Vec<u8>)>::from_pem_slice(bytes).map(|(kind, _)| kind) {
-        Ok(SectionKind::Certificate) => "a certificate. Are the files swapped?",
-        Ok(SectionKind::PrivateKey | SectionKind::RsaPrivateKey | SectionKind::EcPrivateKey) => {
-            "a private key. Are the files swapped?"
+    let text = pem_text(bytes);
+    let mut labels = text.split("-----BEGIN ").skip(1).filter_map(|rest| rest.split("-----").next());
+    let label = match labels.find(|label| !label.ends_with("PARAMETERS")) {
+        Some(label) => label,
+        None if is_pkcs12(bytes) => "PKCS12",
+        None if x509_parser::parse_x509_certificate(bytes).is_ok() => "CERTIFICATE",
+        None if PrivateKeyDer::try_from(bytes).is_ok() => "PRIVATE KEY",
+        None => return "other data. PEM files have a line that begins with -----BEGIN",
+    };
+    match label {
+        "PKCS12" => "a PKCS #12 archive. Convert it: openssl pkcs12 -nodes -in FILE -out NEW-FILE",
+        "PKCS7" => "a PKCS #7 bundle. Convert it: openssl pkcs7 -print_certs -in FILE -out NEW-FILE",
+        _ if label.ends_with("CERTIFICATE") => "a certificate. Are the files swapped?",
+        _ if label.ends_with("PRIVATE KEY") => "a private key. Are the files swapped?",
+        _ if label.ends_with("PUBLIC KEY") => "a public key",
+        _ if label.ends_with("REQUEST") => {
+            "a request for a certificate. Use the file that the authority has issued"
         }
-        Ok(SectionKind::Csr) => "a request for a certificate. Use the file that the authority has issued",
-        Ok(SectionKind::PublicKey) => "a public key",
-        _ if is_pkcs12(bytes) => {
-            "a PKCS #12 archive. Convert it: openssl pkcs12 -nodes -in FILE -out NEW-FILE"
-        }
-        _ => "other data. Convert a PKCS #7 bundle with: openssl pkcs7 -print_certs -in FILE -out NEW-FILE",
+        _ => "other data",
     }
 }

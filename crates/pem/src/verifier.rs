@@ -2,7 +2,8 @@
 //!
 //! The usual recipes for `openssl` create certificates that the rules of the web refuse: self-signed ones
 //! that are marked as authorities, ones of X.509 version 1, and ones that have the host only in their common
-//! name. They are accepted from the operator's own authorities, but not from those of the system.
+//! name. They are accepted from the certificates that a caller passes as `own`, but not from those in
+//! `system`. The HTTP client passes all that it trusts as `own`, also those of the system.
 
 use rustls::{
     CertificateError, DigitallySignedStruct, Error, RootCertStore, SignatureScheme,
