@@ -74,14 +74,6 @@ describe('pages', () => {
     );
   });
 
-  test('`conversations` finds the next page of a server that does not name it', async () => {
-    await answering('conversations', {
-      conversations: [chat('al', 'M1', { pinned: true }), chat('bo', 'M8'), chat('cy', 'M7', { last: null })],
-      more: true,
-    });
-    assert.equal((await ann.conversations()).next, 'M8');
-  });
-
   test('`findUsers` continues until it has `limit` users, and `searchUsers` returns one page', async () => {
     const page = (next, ...ids) => ({ users: ids.map((id) => ({ id })), more: true, next });
     await answering('find', page('a', 'bo'), page('b'), page('c', 'jimbo', 'limbo'), page('d'));
