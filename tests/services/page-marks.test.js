@@ -36,7 +36,8 @@ test('a mark reaches all devices, stays in a chat that is open there, and ends w
   await until(() => desk.store.conversations.has('1:bo') && desk.store.unread === 0);
 
   await desk.chat.markUnread('1:bo');
-  await until(() => isMarked(phone));
+  // A slow answer from before the read can bring the count back for a moment.
+  await until(() => isMarked(phone) && phone.store.conversations.get('1:bo').unread === 0);
   phone.chat.markRead();
   assert.equal(isMarked(phone), true);
   assert.equal(isMarked(await pageOf(t, 'ann', 'tablet')), true);
