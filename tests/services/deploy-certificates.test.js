@@ -15,6 +15,8 @@ test('files in all usual forms pass the check, and clients get the whole chain',
   const forms = {
     'byte order marks': [BOM + own + BOM + ca, BOM + key],
     'UTF-16 with CRLF': both((text) => Buffer.from(BOM + text.replaceAll('\n', '\r\n'), 'utf16le')),
+    'UTF-16 after UTF-8': [Buffer.concat([Buffer.from(own), Buffer.from(BOM + ca, 'utf16le')]), key],
+    'UTF-8 after UTF-16': [Buffer.concat([Buffer.from(BOM + own, 'utf16le'), Buffer.from(ca)]), key],
     'one file with comments': both(() =>
       Buffer.concat([Buffer.from([0x23, 0xd6, 0xa4, 10]), Buffer.from(`${key}subject=own\n${own}\n${ca}`)]),
     ),
@@ -54,7 +56,6 @@ test('check and serve name the same cause for files that cannot be used', async 
     [own, key + machine.read('other.key'), /several private keys/],
     [own + ca.slice(0, 200), key, /is cut off or damaged/],
     ...['—–', '----', ''].map((dashes) => [own + ca.replaceAll('-----', dashes), key, /is cut off or damaged/]),
-    [Buffer.concat([Buffer.from(own), Buffer.from(BOM + ca, 'utf16le')]), key, /is cut off or damaged/],
     [BOM + key, BOM + own, /but a private key. Are the files swapped/],
     [own, Buffer.from(BOM + own, 'utf16le'), /but a certificate. Are the files swapped/],
     [own, new X509Certificate(own).raw, /but a certificate. Are the files swapped/],

@@ -96,7 +96,9 @@ pub fn parse_private_key(bytes: &[u8]) -> Result<PrivateKeyDer<'static>, Error> 
 /// The text of a PEM file. What is between its blocks can have any encoding.
 fn pem_text(bytes: &[u8]) -> String {
     // Files that were joined can have several byte order marks, parts in UTF-16, and no line end between them.
-    let text = encoding_rs::UTF_8.decode(bytes).0.replace(['\u{feff}', '\0'], "");
+    // Without these bytes, which UTF-8 text never has, ASCII in UTF-16 is ASCII.
+    let bytes: Vec<_> = bytes.iter().copied().filter(|byte| !matches!(byte, 0 | 0xfe | 0xff)).collect();
+    let text = String::from_utf8_lossy(&bytes).replace('\u{feff}', "");
     text.replace('\u{a0}', " ").replace("----------BEGIN ", "-----\n-----BEGIN ")
 }
 
