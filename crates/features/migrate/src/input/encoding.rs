@@ -48,6 +48,33 @@ impl<R: BufRead> Read for Decoded<R> {
     }
 }
 
+/// Like [`decode`], but fails if the beginning of the text is plainly not in the encoding.
+pub(super) fn decode_checked(
+    mut reader: impl Read,
+    encoding: Option<&'static Encoding>,
+) -> Result<impl BufRead, String> {
+    let mut start = Vec::new();
+    reader.by_ref().take(BUFFER as u64).read_to_end(&mut start).map_err(|error| error.to_string())?;
+    if let Some(named) = encoding.filter(|named| *named != UTF_8)
+        && Encoding::for_bom(&start).is_none()
+    {
+        refuse_utf8(&start, named)?;
+    }
+    Ok(decode(io::Cursor::new(start).chain(reader), encoding))
+}
+
+/// Fails for UTF-8, which often also fits the `named` encoding.
+fn refuse_utf8(bytes: &[u8], named: &'static Encoding) -> Result<(), String> {
+    // Other encodings can look like the characters of two bytes in UTF-8, but hardly like the longer ones.
+    let lines = || bytes.split(|byte| *byte == b'\n').map(str::from_utf8);
+    let in_utf8 = lines().flatten().filter(|line| line.chars().any(|c| c.len_utf8() > 2)).count();
+    if in_utf8 > 0 && in_utf8 >= lines().filter(Result::is_err).count() {
+        let name = named.name();
+        return Err(format!("it is in UTF-8 and not in {name}, so it is not read. Leave out --encoding"));
+    }
+    Ok(())
+}
+
 /// Appends the `rest` of a text to `bytes`, and checks that all of it is in the `named` encoding. Many lines
 /// also fit a wrong encoding, so none can be used before that.
 pub(super) fn read_checked(
@@ -64,12 +91,7 @@ pub(super) fn read_checked(
         ));
     }
 
-    // Other encodings can look like the characters of two bytes in UTF-8, but hardly like the longer ones.
-    let lines = || bytes.split(|byte| *byte == b'\n').map(str::from_utf8);
-    let in_utf8 = lines().flatten().filter(|line| line.chars().any(|c| c.len_utf8() > 2)).count();
-    if in_utf8 > 0 && in_utf8 >= lines().filter(Result::is_err).count() {
-        return Err(format!("it is in UTF-8 and not in {name}, so it is not read. Leave out --encoding"));
-    }
+    refuse_utf8(bytes, named)?;
 
     let mut decoded = Lines::new(decode(bytes.as_slice(), Some(named)));
     decoded.find(|line| line.error.as_deref() == Some(MISFIT)).map_or(Ok(()), |line| {
@@ -78,4 +100,21 @@ pub(super) fn read_checked(
             line.number
         ))
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use encoding_rs::GBK;
+
+    #[test]
+    fn a_table_in_utf8_is_not_read_as_gbk() {
+        let table = "userId,name\nu1,张三\nu2,李四\n";
+        let read =
+            |bytes: &[u8]| decode_checked(bytes, Some(GBK)).map(|text| io::read_to_string(text).unwrap());
+
+        assert!(read(table.as_bytes()).unwrap_err().contains("Leave out --encoding"));
+        assert_eq!(read(&GBK.encode(table).0).unwrap(), table);
+        assert_eq!(read(format!("\u{feff}{table}").as_bytes()).unwrap(), table);
+    }
 }

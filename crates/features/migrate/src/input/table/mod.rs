@@ -46,8 +46,9 @@ pub(super) fn read_source(
     sink: Sink<'_, Vec<Cell>>,
 ) -> Result<(), Stopped> {
     let place = Place::of_file(source.path.display());
-    match source.open() {
-        Ok(bytes) => read(encoding::decode(bytes, options.encoding), &place, columns, options, sink),
+    let bytes = source.open().map_err(|error| error.to_string());
+    match bytes.and_then(|bytes| encoding::decode_checked(bytes, options.encoding)) {
+        Ok(text) => read(text, &place, columns, options, sink),
         Err(error) => sink(place, Entry::failed(error)),
     }
 }
