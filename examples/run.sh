@@ -44,8 +44,8 @@ if [ "${site[0]}" = node ] && ! [ "$examples/node_modules/.package-lock.json" -n
     (cd "$examples" && npm ci --no-audit --no-fund)
 fi
 if [ -z "${HY_PROGRAM:-}" ]; then
-    (cd "$examples/.." && cargo build --release)
-    HY_PROGRAM=${CARGO_TARGET_DIR:-$examples/../target}/release/hongyan
+    (cd "$examples/.." && cargo build)
+    HY_PROGRAM=${CARGO_TARGET_DIR:-$examples/../target}/debug/hongyan
 fi
 
 stop() {
