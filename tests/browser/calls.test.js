@@ -26,6 +26,7 @@ test('a video call rings, connects, shrinks for chatting, and leaves a record', 
   assert.deepEqual(await devicesOf(bo.page), []);
   assert.equal(await asksBeforeLeaving(bo.page), false);
 
+  const accepted = Date.now();
   await button(bo.page, 'Accept without camera').click();
   await inState(ann.page, 'connected');
   await plays(bo.page, '.call-remote');
@@ -50,7 +51,8 @@ test('a video call rings, connects, shrinks for chatting, and leaves a record', 
   await button(bo.page, 'Hang up').click();
   await Promise.all([released(ann.page), released(bo.page)]);
   const record = ann.message('Video call');
-  await record.getByText(/^Duration 0:\d\d$/).waitFor();
+  const [minutes, seconds] = (await record.getByText(/^Duration \d+:\d\d$/).textContent()).match(/\d+/g).map(Number);
+  assert.ok(minutes * 60 + seconds <= Math.ceil((Date.now() - accepted) / 1000), 'the duration begins at the answer');
   await record.locator('.bubble').dispatchEvent('contextmenu', { clientX: 600, clientY: 300 });
   await ann.page.getByRole('menuitem', { name: 'Reply' }).waitFor();
   assert.equal(await ann.page.getByRole('menuitem', { name: /Forward|Edit|Recall/ }).count(), 0);
