@@ -31,9 +31,6 @@ use std::sync::Arc;
 
 /// The server API with its reference, without the rest of a node and without background work. For tests of
 /// calls.
-///
-/// # Errors
-/// If a file or a setting cannot be used.
 pub fn server_api(
     config: &Config,
     hub: &Hub,
@@ -79,9 +76,6 @@ pub struct Services {
 
 impl Services {
     /// Assembles the services. Nothing runs until [`Self::tasks`].
-    ///
-    /// # Errors
-    /// If a file or a setting cannot be used.
     pub fn new(config: &Config, hub: &Hub, apps: &SharedApps, calls: PeerCalls) -> anyhow::Result<Arc<Self>> {
         let files = Files::new(config, hub, apps, &calls)?;
         let webhooks = Webhooks::new(config, hub, apps, &calls);

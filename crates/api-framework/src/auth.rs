@@ -42,9 +42,6 @@ fn is_webhook_nonce(nonce: &str, timestamp: &str) -> bool {
 /// Returns the app that has signed a request.
 ///
 /// * `skew`: largest difference between the timestamp and `now`. `None`: no limit.
-///
-/// # Errors
-/// If the app is unknown or disabled, or a header is missing or invalid.
 pub fn admit<'a>(
     headers: &HeaderMap,
     apps: &'a Apps,

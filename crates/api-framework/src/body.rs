@@ -90,9 +90,6 @@ impl<'a> Received<'a> {
     }
 
     /// The fields of the query, followed by those of the body.
-    ///
-    /// # Errors
-    /// If the body is malformed.
     pub fn params(&self) -> Result<Params<'_>, ApiError> {
         if self.query.is_empty() && self.body.trim_ascii().is_empty() {
             return Ok(Params::blank());
@@ -108,9 +105,6 @@ impl<'a> Received<'a> {
 }
 
 /// Decodes a body in UTF-8 whose encoding is known.
-///
-/// # Errors
-/// If it is neither a form nor a JSON object.
 pub fn decode(encoding: Encoding, body: &[u8]) -> Result<Params<'_>, ApiError> {
     if body.trim_ascii().is_empty() {
         return Ok(Params::blank());

@@ -1,8 +1,7 @@
 //! Tags with which a user's conversations are grouped. The server API and RongCloud's SDKs both use this
 //! module.
 //!
-//! Each tag is a record of its user: a value that all nodes know. So is each *entry*, which says that one
-//! conversation has one tag.
+//! Each tag is a record of its user. So is each *entry*, which says that one conversation has one tag.
 //!
 //! A deleted tag's id can be used again. An entry therefore stores when its tag was created, and counts only
 //! for the tag with that time. So the conversations of a deleted tag do not appear in a new one with the same

@@ -58,9 +58,6 @@ pub struct Bundle {
 
 impl Bundle {
     /// Reads and joins the files of the checkout at `root`.
-    ///
-    /// # Errors
-    /// Which file cannot be read or joined.
     pub fn read(root: &Path) -> Result<Self, String> {
         let mut files = Files::new();
         for (directory, prefix) in DIRECTORIES {
@@ -106,9 +103,6 @@ impl Bundle {
 }
 
 /// The files and directories that [`Bundle::read`] reads.
-///
-/// # Errors
-/// Which directory cannot be read.
 pub fn sources(root: &Path) -> Result<Vec<PathBuf>, String> {
     let mut sources = vec![root.join("sdk/js").join(WRAPPER), root.join("web/tools")];
     for (directory, _) in DIRECTORIES {

@@ -22,9 +22,6 @@ const NODE_PAUSE: Duration = Duration::from_millis(1_500);
 const MAX_UNINDEXED_ITEMS: f64 = 1_024.0;
 
 /// CPU seconds that the processes have used.
-///
-/// # Errors
-/// If one has ended.
 pub(super) fn cpu(pids: &[u32]) -> anyhow::Result<f64> {
     pids.iter().copied().map(probe::cpu_seconds).sum()
 }
@@ -57,9 +54,6 @@ pub(super) async fn finish(
 }
 
 /// The largest number of items that the search index of a node lacks.
-///
-/// # Errors
-/// If a node has ended.
 pub(super) async fn unindexed(nodes: &[Server]) -> anyhow::Result<f64> {
     let mut largest = 0.0_f64;
     for node in nodes {

@@ -34,9 +34,6 @@ pub const NEVER: u64 = 86_400_000_000_000 * 365;
 /// A protocol that is independent of its transport. Times are in nanoseconds since the run began.
 pub trait Protocol {
     /// Processes a transport message.
-    ///
-    /// # Errors
-    /// If the session has ended, or the message is invalid.
     fn receive(&mut self, message: &[u8], now: u64) -> anyhow::Result<()>;
     /// Writes the next transport message to `out`. Returns `false` if there is none.
     fn send(&mut self, now: u64, out: &mut Vec<u8>) -> bool;

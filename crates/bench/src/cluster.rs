@@ -22,7 +22,6 @@ const ANY_PORT: (Ipv4Addr, u16) = (Ipv4Addr::LOCALHOST, 0);
 
 /// Running nodes.
 pub(super) struct Cluster {
-    /// The nodes.
     pub(super) nodes: Vec<Server>,
     /// The app that they serve.
     pub(super) app: App,
@@ -34,9 +33,6 @@ pub(super) struct Cluster {
 /// clients.
 ///
 /// * `conditions`: those of the links. `None`: the nodes reach each other directly.
-///
-/// # Errors
-/// If a node does not start or link.
 pub(super) async fn start(
     directory: &Path,
     count: usize,

@@ -26,9 +26,6 @@ pub trait Configuration {
     fn setting_arguments(&self, overrides: &[(&str, String)]) -> Vec<String>;
 
     /// The configured app with this key, or the only one.
-    ///
-    /// # Errors
-    /// If there is no such app, or it is disabled.
     fn select_app(&self, key: Option<&str>) -> anyhow::Result<App>;
 
     /// Creates an app in a data directory, with the credentials of `like` or with new ones.

@@ -67,9 +67,6 @@ impl Latencies {
 }
 
 /// Runs the measurement. `nodes` are at the endpoints of `target`.
-///
-/// # Errors
-/// If a device cannot connect to any node, or the drain fails.
 pub(super) async fn run(load: &Load, target: &Target, mut nodes: Vec<Server>) -> anyhow::Result<Outcome> {
     let (mut sessions, pairs) = load::open(load, Transport::Ws, target, load::Placement::Roaming).await?;
     let shared = sessions.shared.clone();

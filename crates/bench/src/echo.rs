@@ -50,9 +50,6 @@ impl Writes {
 }
 
 /// Runs the echo server until its standard input ends.
-///
-/// # Errors
-/// If it cannot bind an address.
 pub fn serve() -> anyhow::Result<()> {
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build();
     let runtime = runtime.context("cannot start the runtime")?;
@@ -173,7 +170,6 @@ impl Ledger for Echoes {
     }
 }
 
-/// Opens the sessions of a load.
 pub(super) async fn open(load: &Load, server: &Server, writes: Writes) -> anyhow::Result<(Sessions, Echoes)> {
     let mut sessions = Sessions::new()?;
     let shared = sessions.shared.clone();

@@ -81,9 +81,6 @@ pub fn run(arguments: &Arguments, config: &dyn Configuration) -> anyhow::Result<
 
 /// Prepares this process for a load, and runs `measure` with the load and with whether the process is pinned
 /// to a core.
-///
-/// # Errors
-/// If the arguments are invalid, `measure` fails, or a signal arrives.
 pub fn generate(
     arguments: &Arguments,
     max_content: usize,

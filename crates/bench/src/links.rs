@@ -21,7 +21,6 @@ use std::{path::Path, time::Duration};
 /// What is measured.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Plan<'a> {
-    /// The load.
     pub(super) load: &'a Load,
     /// Transport of the sessions.
     pub(super) transport: Transport,

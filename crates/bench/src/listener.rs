@@ -42,9 +42,6 @@ struct Listener {
 /// Connects a user.
 ///
 /// * `cursor`: what the device already has, or an empty text for a new device.
-///
-/// # Errors
-/// If there is no valid token for the user.
 pub(super) fn start(
     sessions: &mut Sessions,
     target: &Target,

@@ -84,12 +84,10 @@ impl Target {
         format!("bench-{}-{prefix}{number}", self.run)
     }
 
-    /// The endpoint with this URL.
     pub(super) fn find(&self, url: &str) -> Option<&Endpoint> {
         self.endpoints.iter().find(|endpoint| url.strip_prefix("http://") == Some(&endpoint.host))
     }
 
-    /// The token of a user.
     pub(super) fn token(&self, user: &str) -> anyhow::Result<String> {
         let user = UserKey::new(&self.app, user).map_err(|error| anyhow!("user {error}"))?;
         let now = SystemTime::now().duration_since(UNIX_EPOCH).context("the system clock is before 1970")?;
@@ -169,7 +167,6 @@ pub(super) struct Outcome {
     pub(super) end_to_end: Times,
     /// Resources used in all rounds.
     pub(super) used: ResourceUsage,
-    /// The rounds.
     pub(super) rounds: Vec<Round>,
     /// Lost messages and other errors of the whole run.
     pub(super) verdict: Verdict,
@@ -226,9 +223,6 @@ impl Sessions {
     }
 
     /// Waits until `count` sessions are live.
-    ///
-    /// # Errors
-    /// If that takes too long, or a session ends.
     pub async fn all_live(&mut self, count: usize) -> anyhow::Result<()> {
         let shared = self.shared.clone();
         let limit = OPEN_TIMEOUT * (1 + count as u32 / 1_000);
@@ -459,9 +453,6 @@ pub(super) async fn wait_until_idle(sessions: &mut Sessions, servers: &[Server])
 }
 
 /// CPU seconds that the servers have used. `None` without servers.
-///
-/// # Errors
-/// If one has ended.
 pub(super) fn cpu(servers: &[Server]) -> anyhow::Result<Option<f64>> {
     total(servers, |server| probe::cpu_seconds(server.pid()))
 }

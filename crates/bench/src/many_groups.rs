@@ -243,9 +243,6 @@ pub(super) struct Outcome {
 }
 
 /// Compares a user who is in `groups` groups and has left `left` others with one who is in a tenth of them.
-///
-/// # Errors
-/// If a session or a call fails, or a list is incomplete.
 pub(super) async fn run(
     groups: usize,
     left: usize,

@@ -23,18 +23,12 @@ const APPENDS: usize = 100;
 const APPEND_BYTES: usize = 4_096;
 
 /// CPU seconds that all threads of a process have used.
-///
-/// # Errors
-/// If there is no such process.
 pub(super) fn cpu_seconds(pid: u32) -> anyhow::Result<f64> {
     let stat = fs::read_to_string(format!("/proc/{pid}/stat")).context(NO_PROCESS)?;
     cpu_of(&stat).ok_or_else(|| anyhow!("/proc/{pid}/stat has an unknown format"))
 }
 
 /// Name and CPU seconds of each thread of the processes, by the id of the thread.
-///
-/// # Errors
-/// If there is no such process.
 pub(super) fn threads(pids: &[u32]) -> anyhow::Result<BTreeMap<u32, (String, f64)>> {
     let thread = |entry: fs::DirEntry| {
         // This fails if the thread has just ended.
@@ -60,9 +54,6 @@ fn cpu_of(stat: &str) -> Option<f64> {
 }
 
 /// Resident memory of a process in KiB.
-///
-/// # Errors
-/// If there is no such process.
 pub(super) fn resident_kib(pid: u32) -> anyhow::Result<u64> {
     let status = fs::read_to_string(format!("/proc/{pid}/status")).context(NO_PROCESS)?;
     number_after(&status, "VmRSS:").ok_or_else(|| anyhow!("/proc/{pid}/status has no VmRSS"))

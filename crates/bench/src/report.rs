@@ -14,7 +14,6 @@ use serde_json::{Value, json};
 /// The results of a run.
 #[derive(Clone, Debug)]
 pub(super) struct Report {
-    /// The load.
     pub(super) load: Load,
     /// Transport of the sessions.
     pub(super) transport: Transport,

@@ -75,7 +75,6 @@ impl Drop for Server {
     }
 }
 
-/// Kills a process.
 fn kill(process: &mut process::Child) {
     // Both only fail if the process has already ended.
     let _ = process.kill();
@@ -174,7 +173,6 @@ fn default_settings(data: &str, max_connections: usize) -> Vec<(&'static str, St
     ]
 }
 
-/// Starts an echo server.
 pub(super) async fn start_echo(pin: bool) -> anyhow::Result<Server> {
     let mut process = command(None, pin, &["bench-echo".to_owned()])?
         .stdout(Stdio::piped())

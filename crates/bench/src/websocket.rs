@@ -142,9 +142,6 @@ impl<P: Protocol> WebSocketSession<P> {
     }
 
     /// Runs until `done`.
-    ///
-    /// # Errors
-    /// If the session ends first.
     pub async fn until(&mut self, done: impl Fn(&P) -> bool) -> anyhow::Result<()> {
         poll_fn(|cx| match self.poll(cx) {
             Poll::Pending if done(&self.protocol) => Poll::Ready(Ok(())),

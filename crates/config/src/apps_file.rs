@@ -63,9 +63,6 @@ pub fn path(data: &Path) -> PathBuf {
 }
 
 /// Loads the apps of the data directory `data`. Returns none if the file does not exist.
-///
-/// # Errors
-/// If the file cannot be read or is invalid.
 pub fn load(data: &Path) -> Result<Vec<App>, AppsFileError> {
     let path = path(data);
     if fs::metadata(&path).is_err_and(|error| error.kind() == io::ErrorKind::NotFound) {
@@ -97,9 +94,6 @@ pub(super) fn former_keys(data: &Path) -> Vec<FormerKey> {
 /// Reads the app with this key from any file with `[[apps]]`. It need not have a secret.
 ///
 /// * `policy`: the app's policy if the file names none.
-///
-/// # Errors
-/// If the file cannot be read, is invalid, or does not have the app.
 pub fn settings(path: &Path, key: &str, policy: Preset) -> Result<App, AppsFileError> {
     let parsed = source::file(path);
     if !parsed.problems.is_empty() {
@@ -132,9 +126,6 @@ pub fn create(
 }
 
 /// Like [`create`], with the name and the policy of `settings`.
-///
-/// # Errors
-/// As for [`create`].
 pub fn create_with(
     data: &Path,
     key: Option<&str>,

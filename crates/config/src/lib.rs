@@ -220,9 +220,6 @@ impl Config {
     }
 
     /// The apps of the configuration and of `apps.toml`.
-    ///
-    /// # Errors
-    /// If `apps.toml` cannot be read or is invalid.
     pub fn all_apps(&self) -> Result<Vec<App>, apps_file::AppsFileError> {
         Ok(merged(&self.apps, apps_file::load(&self.data)?))
     }

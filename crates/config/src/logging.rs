@@ -9,9 +9,6 @@ use tracing_log::{LogTracer, log};
 use tracing_subscriber::{EnvFilter, filter::ParseError, fmt};
 
 /// Starts the log of this process and logs panics as errors. Further calls have no effect.
-///
-/// # Errors
-/// If `log.filter` is invalid.
 pub fn start(config: &LogConfig) -> Result<(), ParseError> {
     // Reporting a failed write would panic, for example after the terminal was closed.
     let builder = fmt()

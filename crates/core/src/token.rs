@@ -140,9 +140,6 @@ pub fn issue(secret: &str, claims: &Claims) -> String {
 }
 
 /// Verifies a user's token of either format. `lookup` returns the secret of an app, as for [`verify`].
-///
-/// # Errors
-/// If the token is invalid or has expired.
 pub fn verify_any(
     text: &str,
     now: Timestamp,
@@ -158,9 +155,6 @@ pub fn verify_any(
 /// Verifies a token in the format of this module.
 ///
 /// * `lookup`: returns the secret of an app by its key. `None` for unknown and disabled apps.
-///
-/// # Errors
-/// If the token is invalid or has expired.
 pub fn verify(
     text: &str,
     now: Timestamp,

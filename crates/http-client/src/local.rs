@@ -44,9 +44,6 @@ pub fn get(address: SocketAddr, path: &str) -> io::Result<Response> {
 }
 
 /// Sends a `POST` request with a form.
-///
-/// # Errors
-/// See [`get`].
 pub fn post(
     address: SocketAddr,
     path: &str,
@@ -76,9 +73,6 @@ pub fn post_within(
 }
 
 /// Calls the server API as the app with this key and secret.
-///
-/// # Errors
-/// See [`get`].
 pub fn call(
     address: SocketAddr,
     (key, secret): (&str, &str),

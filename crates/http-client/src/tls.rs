@@ -30,9 +30,6 @@ pub(crate) fn problem() -> Option<String> {
 }
 
 /// The TLS settings of a client, without application protocols. Reads the trusted certificates from disk.
-///
-/// # Errors
-/// If one of the `extra` certificates is invalid.
 pub fn tls_config(extra: &[CertificateDer<'static>]) -> Result<ClientConfig, rustls::Error> {
     // The verifier would skip an invalid one.
     extra.iter().try_for_each(|root| RootCertStore::empty().add(root.clone()))?;

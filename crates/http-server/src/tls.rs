@@ -35,9 +35,6 @@ struct Loaded {
 
 impl Tls {
     /// Loads the files. `None` without HTTPS.
-    ///
-    /// # Errors
-    /// If a file is invalid.
     pub fn load(config: &Config, metrics: &Arc<Metrics>) -> anyhow::Result<Option<Self>> {
         let Some((certificate, key)) = config.tls_files() else { return Ok(None) };
         let uses_acme = !config.tls.domains.is_empty();

@@ -96,9 +96,6 @@ impl Hub {
 
     /// Changes a record without undoing a removal that this node does not know yet. Returns `false` if there
     /// is no such record.
-    ///
-    /// # Errors
-    /// See [`Self::set_record`].
     pub async fn revise_record<T: Serialize>(
         &self,
         table: Table,

@@ -12,7 +12,6 @@ use std::collections::HashMap;
 
 /// The refusals of at least this many users are kept.
 const USERS_PER_GENERATION: usize = 5_000;
-/// Refusals per user.
 const REFUSALS_PER_USER: usize = 10;
 /// Longest reason, in characters. A longer one ends with an ellipsis.
 const MAX_REASON_CHARS: usize = 200;

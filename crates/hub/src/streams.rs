@@ -82,9 +82,6 @@ pub fn message(stream: &Piece, completion: Completion) -> Option<(UserKey, Outgo
 }
 
 /// One of the user's open streams, with its whole text. `None` if its writer has just finished it.
-///
-/// # Errors
-/// If there is no such stream.
 pub async fn find(hub: &Hub, user: &UserKey, id: MessageId) -> Result<Option<Piece>, Refused> {
     Ok(match hub.call(user.clone(), Request::Streamed(id)).await? {
         Answer::Streams(mut streams) => streams.pop(),

@@ -113,9 +113,6 @@ impl MeshHandle {
     }
 
     /// Changes the roster in memory, and closes the links that it no longer allows.
-    ///
-    /// # Errors
-    /// If the result would be invalid.
     pub fn change_roster(&self, change: impl FnOnce(&mut Roster)) -> Result<(), TrustError> {
         self.shared.change_roster(change)
     }

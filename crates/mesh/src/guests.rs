@@ -89,9 +89,6 @@ pub(super) async fn serve(shared: &Shared, connection: &Connection) -> bool {
 
 impl Invitation {
     /// Sends a request to the issuer, and returns its answer.
-    ///
-    /// # Errors
-    /// If the issuer cannot be reached, or refuses the invitation.
     pub async fn redeem(&self, key: &NodeKey, request: &[u8]) -> Result<Vec<u8>, TrustError> {
         let (certificate, key) = key.guest_certificate(&self.ticket)?;
         let config = tls::client(Arc::new(Verifier::Guest(self.issuer)), vec![certificate], key)

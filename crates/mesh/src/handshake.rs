@@ -69,9 +69,6 @@ pub(super) fn certified_name(connection: &Connection) -> Option<String> {
 /// Performs the handshake. If it fails, closes the connection with the reason.
 ///
 /// * `expected`: name of the node that was dialed, if it is known.
-///
-/// # Errors
-/// If one of the nodes refuses the connection, or it is lost.
 pub(super) async fn establish(
     shared: &Arc<Shared>,
     connection: &Connection,

@@ -89,18 +89,12 @@ pub(super) fn encode(body: &impl Serialize) -> Result<Vec<u8>, ConnectError> {
 }
 
 /// Decodes the first bytes of a stream. Returns the number of its lane.
-///
-/// # Errors
-/// If they do not start with the magic.
 pub fn preamble(bytes: [u8; PREAMBLE]) -> Result<u8, ConnectError> {
     let [a, b, c, d, lane] = bytes;
     if [a, b, c, d] == MAGIC { Ok(lane) } else { Err(ConnectError::Protocol("unknown kind of stream")) }
 }
 
 /// Decodes the length of a body in bytes.
-///
-/// # Errors
-/// If it exceeds the maximum.
 pub fn body_length(bytes: [u8; 2]) -> Result<usize, ConnectError> {
     let len = usize::from(u16::from_be_bytes(bytes));
     if len > MAX_HELLO { Err(ConnectError::Protocol("message too long")) } else { Ok(len) }
@@ -162,9 +156,6 @@ impl Welcome {
     /// Decodes a body.
     ///
     /// * `version`: the highest common version, according to this node.
-    ///
-    /// # Errors
-    /// If it is invalid or contains another version.
     pub fn read(body: &[u8], version: u16) -> Result<Self, ConnectError> {
         let welcome: Self = decode(body, "malformed welcome")?;
         if welcome.version == version {

@@ -311,9 +311,6 @@ impl MeshHandle {
     }
 
     /// Like [`Self::send`], but only if the link still has this generation.
-    ///
-    /// # Errors
-    /// See [`Self::send`].
     pub fn send_on(&self, peer: NodeId, generation: u64, lane: Lane, frame: Bytes) -> Result<(), SendError> {
         let send = |link: &link::Link| {
             if link.generation() == generation {

@@ -69,9 +69,6 @@ pub enum Incoming {
 
 impl Incoming {
     /// Decodes a WebSocket message.
-    ///
-    /// # Errors
-    /// If it is not a frame of a client.
     pub fn decode(mut bytes: Bytes) -> Result<Self, BadFrame> {
         let header = bytes.try_get_u8().map_err(|_| BadFrame::Truncated)?;
         let mut call = Call::default();

@@ -265,7 +265,6 @@ payloads! {
         #[prost(string, tag = "3")] pub file_name: String,
     }
 
-    /// The link of a file.
     struct FileLink {
         #[prost(string, required, tag = "1")] pub download_url: String,
     }

@@ -29,9 +29,6 @@ pub fn is_open(directory: &Path) -> bool {
 }
 
 /// Whether the store in `directory` is from a version whose backups have a manifest.
-///
-/// # Errors
-/// As for [`check_format`].
 pub fn has_manifests(directory: &Path) -> Result<bool> {
     crate::format::has_manifests(directory)
 }

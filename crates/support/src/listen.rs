@@ -30,9 +30,6 @@ impl BindError {
 }
 
 /// Binds a TCP listener to `address`, the value of the configuration key `key`.
-///
-/// # Errors
-/// If the address cannot be used.
 pub async fn bind(key: &'static str, address: SocketAddr) -> Result<TcpListener, BindError> {
     listen(address).map_err(|error| BindError { key, address, error })
 }
@@ -55,9 +52,6 @@ pub fn everywhere(port: u16) -> SocketAddr {
 }
 
 /// Binds a UDP socket to `address`, the value of the configuration key `key`.
-///
-/// # Errors
-/// If the address cannot be used.
 pub fn bind_udp(key: &'static str, address: SocketAddr) -> Result<UdpSocket, BindError> {
     UdpSocket::bind(address).map_err(|error| BindError { key, address, error })
 }

@@ -11,17 +11,11 @@ pub fn line(text: &str) -> io::Result<()> {
 }
 
 /// Writes a [`line()`] that can name a command, see [`hints`](crate::hints).
-///
-/// # Errors
-/// See [`line()`].
 pub fn advice(text: &str) -> io::Result<()> {
     line(&crate::hints::adapt(text))
 }
 
 /// Writes a text without a newline. Returns `false` if the pipe is closed.
-///
-/// # Errors
-/// See [`line()`].
 pub fn write(text: &str) -> io::Result<bool> {
     let mut out = io::stdout().lock();
     match out.write_all(text.as_bytes()).and_then(|()| out.flush()) {

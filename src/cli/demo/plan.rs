@@ -36,9 +36,6 @@ pub(super) struct Addresses {
 /// Selects free addresses for `count` nodes.
 ///
 /// * `port`: the port of the first chat page, at most [`MAX_PORT`]. 0: any free ports.
-///
-/// # Errors
-/// If a port is in use.
 pub(super) fn select_addresses(count: usize, port: u16) -> anyhow::Result<Vec<Addresses>> {
     // The sockets stay open until all addresses are known. Otherwise, two could be the same.
     let mut sockets = Vec::new();

@@ -23,9 +23,6 @@ pub(super) trait Wire {
 
     /// Parses the first packet of `bytes`, which are not empty, and writes the response that it needs to
     /// `out`. Returns the packet and its length, or `None` if it is incomplete.
-    ///
-    /// # Errors
-    /// If the packet is invalid or reports an error.
     fn parse<'a>(
         &mut self,
         bytes: &'a [u8],

@@ -152,7 +152,6 @@ impl Call {
         })
     }
 
-    /// The member of a group with this id.
     pub(super) async fn member(&self, group: &GroupKey, id: &str) -> Result<UserKey> {
         let user = self.id("user", id)?;
         let conversation = group.conversation();

@@ -194,9 +194,6 @@ impl Why {
     /// Explains what has happened to a message.
     ///
     /// `user`: the id of a member of its group. Default: the receiver of a private message.
-    ///
-    /// # Errors
-    /// If the store cannot be read, or `user` is not an id.
     pub async fn message(&self, id: MessageId, user: Option<&str>) -> anyhow::Result<Explanation> {
         let found = find(&self.parts.hub, id).await?;
         let Some(first) = found.messages.first() else { return self.message_of_peers(id, user).await };

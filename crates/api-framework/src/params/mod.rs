@@ -174,17 +174,11 @@ impl<'a> Params<'a> {
     }
 
     /// A required text.
-    ///
-    /// # Errors
-    /// If it is missing, or see [`Self::document`].
     pub fn required(&self, name: &str) -> Result<Cow<'_, str>, ApiError> {
         self.document(name)?.ok_or_else(|| ApiError::missing(name))
     }
 
     /// A text of at most `max` bytes.
-    ///
-    /// # Errors
-    /// If it is longer, or see [`Self::text`].
     pub fn short(&self, name: &str, max: usize) -> Result<Option<Cow<'_, str>>, ApiError> {
         let text = self.text(name)?;
         match &text {
@@ -194,9 +188,6 @@ impl<'a> Params<'a> {
     }
 
     /// All texts with this name. A field of a form can contain a JSON list.
-    ///
-    /// # Errors
-    /// If there are more than `max`, or one is not a valid text.
     pub fn list(&self, name: &str, max: usize) -> Result<Vec<Cow<'_, str>>, ApiError> {
         let mut items = Vec::new();
         for value in self.values(name)? {
@@ -269,9 +260,6 @@ impl<'a> Params<'a> {
     }
 
     /// A whole number.
-    ///
-    /// # Errors
-    /// If it is not a whole number in `range`.
     pub fn number(&self, name: &str, range: RangeInclusive<u64>) -> Result<Option<u64>, ApiError> {
         let Some(text) = self.text(name)? else {
             return Ok(None);
@@ -300,9 +288,6 @@ impl<'a> Params<'a> {
     }
 
     /// A required id.
-    ///
-    /// # Errors
-    /// If it is missing or invalid.
     pub fn id(&self, name: &str) -> Result<Arc<str>, ApiError> {
         let id = self.text(name)?.unwrap_or_default();
         check_id(&id).map_err(|why| ApiError::bad_id(name, why))?;
@@ -310,17 +295,11 @@ impl<'a> Params<'a> {
     }
 
     /// A required user id of `app`.
-    ///
-    /// # Errors
-    /// If it is missing or invalid.
     pub fn user(&self, app: &str, name: &str) -> Result<UserKey, ApiError> {
         UserKey::new(app, &self.id(name)?).map_err(|why| ApiError::bad_id(name, why))
     }
 
     /// One to `max` ids in their order, without duplicates. Duplicates count towards the limit.
-    ///
-    /// # Errors
-    /// If there are none or too many, or one is invalid.
     pub fn ids(&self, name: &str, max: usize) -> Result<Vec<Arc<str>>, ApiError> {
         let given = self.list(name, max)?;
         if given.is_empty() {

@@ -22,9 +22,6 @@ const MAX_DATAGRAM: usize = 65_536;
 const STOP_INTERVAL: Duration = Duration::from_millis(100);
 
 /// Binds a socket with a large receive buffer.
-///
-/// # Errors
-/// If the address is not free.
 pub fn bind(address: SocketAddr) -> io::Result<Arc<UdpSocket>> {
     let socket = UdpSocket::bind(address)?;
     // Some systems refuse a size above their limit. The default size then remains.

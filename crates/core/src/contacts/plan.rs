@@ -92,7 +92,6 @@ pub struct Plan<'a> {
     pub(super) decision: Decision,
 }
 
-/// The key of a record.
 pub(super) fn record(table: Table, owner: &UserKey, name: &str) -> FactKey {
     FactKey::Record(table, owner.clone(), name.into())
 }
@@ -102,7 +101,6 @@ pub(super) fn encode(value: &impl Serialize) -> FactValue {
     FactValue::Text(json!(value).to_string().into())
 }
 
-/// The ids of users.
 pub(super) fn ids<'a>(users: impl IntoIterator<Item = &'a UserKey>) -> Vec<Arc<str>> {
     users.into_iter().map(|user| user.id().into()).collect()
 }

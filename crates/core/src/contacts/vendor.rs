@@ -56,9 +56,6 @@ pub fn attributes_text(attributes: &Attributes) -> String {
 
 /// Takes `name` and `portraitUri` out of the members of `userProfile`. `limits` has their maximum lengths in
 /// characters, in the same order.
-///
-/// # Errors
-/// If one is too long.
 pub fn take_name(fields: &mut Attributes, limits: [usize; 2]) -> Result<[Option<Arc<str>>; 2], Refused> {
     let keys = ["name", "portraitUri"];
     for (key, max) in keys.into_iter().zip(limits) {

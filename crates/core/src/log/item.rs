@@ -1,7 +1,7 @@
 //! Items: the units of replication.
 //!
-//! An item is a message, something that happens to a message, or a fact. It has an id that is the same on all
-//! nodes, and is kept both decoded and as the bytes that nodes store and exchange.
+//! An item has an id that is the same on all nodes. It is kept both decoded and as the bytes that nodes store
+//! and exchange.
 //!
 //! A *personal* amendment concerns only the user who has made it. An *imported* message was sent through
 //! another service.
@@ -227,9 +227,6 @@ pub enum BadItem {
 
 impl Item {
     /// Encodes a new item.
-    ///
-    /// # Errors
-    /// If it exceeds [`MAX_ITEM`].
     pub fn new(id: ItemId, draft: impl Into<Draft>) -> Result<Arc<Self>, BadItem> {
         let Draft { body, concerned } = draft.into();
         let bytes = encode(id, &body)?;

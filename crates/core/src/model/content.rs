@@ -62,9 +62,6 @@ impl Content {
 
     /// Accepts any text. JSON objects and arrays that [`Self::from_json`] accepts are kept, everything else
     /// becomes a JSON string.
-    ///
-    /// # Errors
-    /// If it exceeds `max` bytes.
     pub fn from_text(text: &str, max: usize) -> Result<Self, ContentError> {
         if text.len() > max {
             return Err(ContentError::TooLarge { len: text.len(), max });

@@ -67,9 +67,6 @@ pub struct Conversation {
 
 impl Conversation {
     /// Creates a conversation from an untrusted target.
-    ///
-    /// # Errors
-    /// If `target` is not an id.
     pub fn new(kind: Kind, target: &str) -> Result<Self, BadId> {
         check_id(target)?;
         Ok(Self { kind, target: target.into() })

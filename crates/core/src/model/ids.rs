@@ -94,9 +94,6 @@ impl UserKey {
     }
 
     /// Another user of the same app.
-    ///
-    /// # Errors
-    /// If `id` is not an id.
     pub fn sibling(&self, id: &str) -> Result<Self, BadId> {
         Self::new(self.app(), id)
     }

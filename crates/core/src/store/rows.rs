@@ -3,10 +3,8 @@
 //! `history` lists the messages of each conversation, and `inbox` the private messages and read marks of each
 //! user.
 //!
-//! `history` is sorted by message id, which begins with the time of sending. A recall, an amendment that a
-//! whole group sees, or a *late* message is stored long after that time, so readers of the newest rows would
-//! miss it. It therefore gets a *second row*, which is sorted by the time of storage. See also the
-//! [terms](super#terms) of the store.
+//! Without [second rows](super#terms), readers of the newest rows would miss what is stored long after the
+//! time in its id.
 
 use super::Seq;
 use crate::{

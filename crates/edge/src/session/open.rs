@@ -30,9 +30,6 @@ const MAX_WINDOW: u32 = 1_024;
 
 /// Opens a session with the first message of a connection, which must be a `hello`. The session sends the
 /// response.
-///
-/// # Errors
-/// If `hello` is invalid or refused.
 pub async fn open(
     edge: &Arc<Edge>,
     message: &Bytes,
@@ -44,9 +41,6 @@ pub async fn open(
 
 /// Opens a session like [`open`], optionally for an adapter of another protocol, whose `tap` gets the frames.
 /// Such a session gets no entries until [`Input::Resume`].
-///
-/// # Errors
-/// If `hello` is invalid or refused.
 pub async fn open_with(
     edge: &Arc<Edge>,
     message: &Bytes,

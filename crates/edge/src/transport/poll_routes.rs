@@ -89,7 +89,6 @@ pub(crate) async fn serve(edge: &Arc<Edge>, request: Request, connection: &Conne
 }
 
 const HEADERS: [(HeaderName, HeaderValue); 2] = [JSON, NO_STORE];
-/// Default of `wait`.
 const DEFAULT_WAIT_SECONDS: u64 = 25;
 /// A larger response can take long on a slow line.
 const LARGE_RESPONSE_BYTES: usize = 16 * 1_024;

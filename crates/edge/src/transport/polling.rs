@@ -236,9 +236,6 @@ pub fn no_session() -> ClientError {
 }
 
 /// Begins a session. Returns its secret and the first frames.
-///
-/// # Errors
-/// If `hello` is invalid or refused.
 pub async fn begin(
     edge: &Arc<Edge>,
     address: IpAddr,
@@ -289,9 +286,6 @@ pub async fn begin(
 }
 
 /// Processes a request, on this node or on the one that has the session.
-///
-/// # Errors
-/// If there is no such session, or the request is invalid.
 pub async fn request(edge: &Arc<Edge>, request: PollRequest) -> Result<PollResponse, ClientError> {
     if node_of(request.sid()) == Some(edge.node()) {
         return request_here(edge, request).await;
@@ -304,9 +298,6 @@ pub async fn request(edge: &Arc<Edge>, request: PollRequest) -> Result<PollRespo
 }
 
 /// Processes a request for a session of this node.
-///
-/// # Errors
-/// If there is no such session, or the request is invalid.
 pub(crate) async fn request_here(
     edge: &Arc<Edge>,
     request: PollRequest,

@@ -11,9 +11,6 @@ pub const MAX_NAME: usize = 255;
 pub(super) const ESCAPED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'.').remove(b'-').remove(b'_').remove(b'~');
 
 /// Checks the name of a new file. An empty one becomes `file`.
-///
-/// # Errors
-/// If it is too long.
 pub fn name(text: &str) -> Result<String> {
     match text.chars().count() {
         0 => Ok("file".into()),

@@ -66,9 +66,6 @@ fn file_name(field: &multer::Field<'_>) -> Result<Option<String>> {
 impl Files {
     /// Receives the file of a back end's request. The limits of `owner` are checked first, if the request has
     /// a length.
-    ///
-    /// # Errors
-    /// If the body is malformed or exceeds a limit.
     pub async fn receive(&self, owner: &UserKey, request: &Parts, body: Body) -> Result<Received> {
         let mut body = source::of_body(body);
         let received = match boundary(&request.headers) {

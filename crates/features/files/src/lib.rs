@@ -123,9 +123,6 @@ fn read_quota() -> ReadQuota {
 
 impl Files {
     /// Creates the service and answers other nodes. Creates no directory and contacts no bucket.
-    ///
-    /// # Errors
-    /// If the URL of the bucket is invalid.
     pub fn new(config: &Config, hub: &Hub, apps: &SharedApps, calls: &PeerCalls) -> Result<Arc<Self>> {
         let disk = Arc::new(Disk::new(config));
         disk.remove_spools();

@@ -62,7 +62,6 @@ impl Files {
         apps.get(owner.app()).map_or_default(|app| app.policy)
     }
 
-    /// The policy for an upload.
     pub(super) fn upload_policy(&self, owner: &UserKey, sender: Sender) -> Policy {
         if sender == Sender::Client { self.policy(owner) } else { Policy::default() }
     }

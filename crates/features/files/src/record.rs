@@ -178,9 +178,6 @@ impl Files {
     }
 
     /// A complete file.
-    ///
-    /// # Errors
-    /// If there is none with this id.
     pub async fn info(&self, id: FileId) -> Result<FileInfo> {
         Ok(self.complete_file(id).await?.info(id))
     }

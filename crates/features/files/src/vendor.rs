@@ -248,9 +248,6 @@ impl Files {
     ///
     /// * `name`: the name for downloads.
     /// * `base`: see [`Self::link`].
-    ///
-    /// # Errors
-    /// If the user has no such file.
     pub async fn link_of_key(
         &self,
         user: &UserKey,

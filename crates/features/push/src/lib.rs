@@ -127,9 +127,6 @@ pub fn configured_apps(config: &Config) -> Vec<String> {
 
 impl Push {
     /// Loads the credentials, and answers the calls of other nodes.
-    ///
-    /// # Errors
-    /// See [`check`].
     pub fn new(
         config: &Config,
         hub: &Hub,

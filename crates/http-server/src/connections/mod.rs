@@ -108,9 +108,6 @@ impl Connections {
     }
 
     /// Counts a new connection until the result is dropped.
-    ///
-    /// # Errors
-    /// If there are too many.
     pub fn add(self: &Arc<Self>, address: IpAddr) -> Result<Connection, LimitReached> {
         let account = Account::open(self, address, Holder::Client)?;
         self.open(account, Role::Client)

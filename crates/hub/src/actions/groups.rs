@@ -29,7 +29,6 @@ impl Hub {
         Ok(())
     }
 
-    /// Whether this is a hosted group.
     pub(super) async fn is_hosted(&self, group: &GroupKey) -> Result<bool, StoreError> {
         let group = group.clone();
         Ok(self.read(move |view| Group::read(view, &group)).await?.is_some())

@@ -194,17 +194,11 @@ impl Apps {
 
     /// Verifies a token of `user/getToken` with all valid secrets of its app. Returns the one that has signed
     /// it.
-    ///
-    /// # Errors
-    /// If the token is invalid or has expired.
     pub fn verify(&self, text: &str, now: Timestamp) -> Result<(Claims, Secret), TokenError> {
         self.verify_derived(text, now, Arc::clone)
     }
 
     /// Like [`Self::verify`], for a token whose key is derived from a secret.
-    ///
-    /// # Errors
-    /// If the token is invalid or has expired.
     pub fn verify_derived(
         &self,
         text: &str,
@@ -217,9 +211,6 @@ impl Apps {
     }
 
     /// Like [`Self::verify`], for a user's token of any format.
-    ///
-    /// # Errors
-    /// If the token is invalid or has expired.
     pub fn verify_any(&self, text: &str, now: Timestamp) -> Result<(Verified, Secret), TokenError> {
         self.with_each_secret(|secret| token::verify_any(text, now, secret))
     }

@@ -202,7 +202,6 @@ impl Swim {
         [me, peer].into_iter().chain(members).find(|member| member.node == node).map(|member| &member.name)
     }
 
-    /// A link is up.
     pub(super) fn link_up(&mut self, now: Instant, peer: Arc<Member>) {
         self.left.remove(&peer.node);
         self.linked.insert(peer.node, peer.clone());

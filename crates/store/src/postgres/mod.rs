@@ -152,9 +152,6 @@ impl Postgres {
     }
 
     /// Checks that a node can use the database. Changes nothing.
-    ///
-    /// # Errors
-    /// The same as for [`Self::open`].
     pub fn inspect(url: &str, ca: Option<&Path>) -> Result<Inspection> {
         let connector = Connector::new(url, ca)?;
         run(&runtime()?, async {

@@ -128,9 +128,6 @@ impl Plan<'_> {
     }
 
     /// Returns, replaces or removes the link of a group. `code` is the secret to use if a new link is needed.
-    ///
-    /// # Errors
-    /// If the user may not do this, or the store cannot be read.
     pub fn link(&mut self, key: &GroupKey, action: LinkAction, code: &str) -> Result<Option<Link>, Refused> {
         let group = self.open_group(key)?;
         let mut links = group.links(self.now);

@@ -91,9 +91,6 @@ impl MemberDetails {
     }
 
     /// Checks the texts.
-    ///
-    /// # Errors
-    /// If one is too long.
     pub fn check(&self) -> Result<(), Refused> {
         texts::line("nickname", &self.nickname, MAX_NICKNAME, Why::GroupTextTooLong)?;
         texts::text("extra", &self.extra, MAX_EXTRA, Why::GroupTextTooLong)

@@ -28,9 +28,6 @@ pub(crate) const EMPTY_MESSAGE: &[u8] = b"[]";
 const POLL_FIELDS_BYTES: usize = 80;
 
 /// Decodes the first message of a connection.
-///
-/// # Errors
-/// If it is not a valid `hello`.
 pub fn decode_hello(message: &Bytes) -> Result<Hello, ClientError> {
     decode::hello(message)
 }

@@ -46,9 +46,6 @@ pub enum Change {
 impl ClusterApps {
     /// Changes the app with this key in the whole cluster. On this node, the change is in effect when it
     /// returns.
-    ///
-    /// # Errors
-    /// If the change is invalid, or cannot be stored.
     pub async fn change(&self, key: &str, change: Change) -> anyhow::Result<()> {
         self.store(key, || Ok(Some(change))).await
     }

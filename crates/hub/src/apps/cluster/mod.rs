@@ -43,17 +43,11 @@ pub struct ClusterApps {
 }
 
 /// Checks that `store.key_file` can be used.
-///
-/// # Errors
-/// If it cannot be read, or is too short.
 pub fn check(config: &Config) -> anyhow::Result<()> {
     Cipher::load(config).map(drop)
 }
 
 /// Identifies the key in `store.key_file` without revealing it.
-///
-/// # Errors
-/// See [`check`].
 pub fn key_fingerprint(config: &Config) -> anyhow::Result<Option<[u8; 32]>> {
     Cipher::derive(config, b"hongyan-fingerprint")
 }
@@ -81,9 +75,6 @@ impl ClusterApps {
     }
 
     /// Reads the apps. `replace` gets all apps now, and after each change.
-    ///
-    /// # Errors
-    /// If `store.key_file`, `apps.toml` or the store cannot be read.
     pub async fn start(
         config: &Config,
         hub: &Hub,
