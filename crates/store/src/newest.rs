@@ -90,8 +90,8 @@ mod tests {
         assert_eq!(positions(&newest, 10), Some(vec![11, 12, 13, 14]));
         assert_eq!(positions(&newest, 20), Some(vec![]));
 
-        newest.set(13, Some(message.erased()));
-        assert_eq!(newest.page(12, 13, 9, 0), Some(vec![(13, message.erased())]));
+        newest.set(13, Some(message.blanked()));
+        assert_eq!(newest.page(12, 13, 9, 0), Some(vec![(13, message.blanked())]));
         newest.set(12, None);
         assert_eq!(positions(&newest, 11), None);
         assert_eq!(positions(&newest, 12), Some(vec![13, 14]));

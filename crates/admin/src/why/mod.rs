@@ -162,7 +162,7 @@ impl Why {
         };
         if let Some(item) = found.and_then(|found| found.messages.into_iter().next()) {
             answer.is_recalled = is_recalled(&item);
-            answer.found = Some(item.erased());
+            answer.found = Some(item.blanked());
         }
         if let Some(user) = &user {
             answer.devices = self.parts.edge.upgrade().map_or_default(|edge| edge.devices(user));

@@ -8,8 +8,6 @@
 //!
 //! An *optional field* is appended to the encoding of an item, where earlier versions ignore it. Serde skips
 //! such a field, and the module `encoding` writes and reads it.
-//!
-//! In this file, *erase* means to make an item blank. It does not mean the erasure of a user.
 
 mod encoding;
 
@@ -115,7 +113,7 @@ pub struct RecallMarks {
 impl From<RecallMarks> for RecalledAs {
     fn from(marks: RecallMarks) -> Self {
         let mark = |is_on, mark| if is_on { mark } else { Self::default() };
-        mark(marks.admin, Self::ADMIN).and(mark(marks.delete, Self::DELETED))
+        mark(marks.admin, Self::ADMIN).union(mark(marks.delete, Self::DELETED))
     }
 }
 
@@ -459,8 +457,8 @@ impl Item {
 
     /// The item without the content of its message.
     #[must_use]
-    pub fn erased(&self) -> Arc<Self> {
-        self.erased_as(RecalledAs::default())
+    pub fn blanked(&self) -> Arc<Self> {
+        self.blanked_as(RecalledAs::default())
     }
 
     /// The marks that a recall has left on the message, such as that an administrator has recalled it.
@@ -471,12 +469,12 @@ impl Item {
 
     /// The item without the content of its message, and with these further marks of a recall.
     #[must_use]
-    pub fn erased_as(&self, marks: RecalledAs) -> Arc<Self> {
+    pub fn blanked_as(&self, marks: RecalledAs) -> Arc<Self> {
         let mut body = self.body.clone();
         match &mut body {
             Body::Message(message) => {
-                message.erase();
-                message.marks.recall = message.marks.recall.and(marks);
+                message.blank();
+                message.marks.recall = message.marks.recall.union(marks);
             }
             Body::Amendment(amendment) => amendment.change = Amend::Erased,
             _ => {}
@@ -557,7 +555,7 @@ mod tests {
             let sent = east.message("ann", Kind::Private, "bo", millis, "hi");
             let cid = OldId::of("app", "old").cid(sent.concerned().conversation, sent.at(), 7);
             let imported = east.item(Body::Message(Message { cid, ..sent.message().unwrap().clone() }));
-            for item in [sent.erased(), sent, imported] {
+            for item in [sent.blanked(), sent, imported] {
                 assert!(contains(&item, item.concerned().message), "{item:?}");
             }
         }

@@ -142,9 +142,9 @@ impl RecalledAs {
         self.0 & other.0 == other.0
     }
 
-    /// The union of the marks.
+    /// The marks of both.
     #[must_use]
-    pub const fn and(self, other: Self) -> Self {
+    pub const fn union(self, other: Self) -> Self {
         Self(self.0 | other.0)
     }
 }
@@ -219,7 +219,7 @@ impl Content {
     /// Programs differ in how they parse a content, so this counts whatever one of them could take for a
     /// mention. It can therefore count more than `Message::mentions` finds.
     #[must_use]
-    pub fn mentioned(&self) -> usize {
+    pub fn mention_count(&self) -> usize {
         // Without an escape sequence, the key can be spelled in only one way.
         let may_have = |part: &[u8]| self.json().windows(part.len()).any(|window| window == part);
         if !may_have(b"mentionedInfo") && !may_have(b"\\u") {
@@ -335,7 +335,7 @@ impl Message {
     }
 
     /// Removes the content, as a recall does.
-    pub fn erase(&mut self) {
+    pub fn blank(&mut self) {
         self.content = Content::empty();
         self.flags = self.flags.with(Flags::RECALLED, true);
         self.push = None;

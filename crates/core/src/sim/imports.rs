@@ -30,7 +30,7 @@ impl World {
         }
         let mut message = self.old_message(number, at);
         if self.rng.chance(100) {
-            message.erase();
+            message.blank();
         }
         let ticket = 1 + number as u64;
         self.imports.insert(ticket, MessageId::of_stored(&message.from, message.cid));

@@ -41,7 +41,7 @@ impl Log {
                 if let Body::Recall(recall) = &item.body { recall.marks.into() } else { item.recalled_as() };
             if marks != RecalledAs::default() {
                 let all = log.marks.entry(item.concerned().recall_key()).or_default();
-                *all = all.and(marks);
+                *all = all.union(marks);
             }
 
             match &item.body {

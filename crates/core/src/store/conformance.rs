@@ -373,7 +373,7 @@ pub fn a_recall_erases_messages_before_and_after_it(provider: &mut impl Provider
     let late = Batch { at: Timestamp::from_millis(2_000), items: vec![third.clone()], ..Batch::default() };
     assert_eq!(
         store.append(&late).unwrap().items,
-        [third.erased()],
+        [third.blanked()],
         "connected devices get no content either"
     );
     let store = provider.reopen(store);

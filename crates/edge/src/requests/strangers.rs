@@ -126,7 +126,7 @@ pub(super) async fn charge_looks(session: &Session, users: &[UserKey]) -> Result
 pub(super) fn needs_mention_check(session: &Session, kind: Kind, content: &Content) -> bool {
     session.rights().policy().forbids(Rule::MentionAll)
         && !kind.is_between_two()
-        && content.mentioned() > MAX_MENTIONED
+        && content.mention_count() > MAX_MENTIONED
 }
 
 /// Lets only moderators mention all members.

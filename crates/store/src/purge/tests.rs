@@ -90,7 +90,7 @@ impl Chat {
     fn overwrite(&mut self, index: usize, is_last: bool) {
         let (seq, message) = self.messages[index].clone();
         if is_last {
-            let blank = hongyan_core::store::Change::Log(seq, message.erased());
+            let blank = hongyan_core::store::Change::Log(seq, message.blanked());
             self.store.clean(std::slice::from_ref(&blank)).unwrap();
             self.model.clean(&[blank]).unwrap();
         } else {
@@ -252,7 +252,7 @@ fn a_purge_that_ended_before_its_merge_is_completed() {
     chat.fill_tables(3, 300);
     chat.recall(10);
     let mut value = Vec::new();
-    codec::log_value(&mut value, 9, &chat.messages[10].1.erased());
+    codec::log_value(&mut value, 9, &chat.messages[10].1.blanked());
     chat.store.add_table(&[(11, value.into())].into()).unwrap();
 
     let mut chat = chat.restart();

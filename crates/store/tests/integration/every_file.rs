@@ -269,7 +269,7 @@ fn a_recalled_text_does_not_return_when_the_table_that_hides_it_is_lost() {
 
     fs::write(table(), with_text).unwrap();
     repair(path, &options()).unwrap();
-    assert_eq!(Embedded::open(path, &options()).unwrap().items(&[1]).unwrap(), [Some(message.erased())]);
+    assert_eq!(Embedded::open(path, &options()).unwrap().items(&[1]).unwrap(), [Some(message.blanked())]);
 }
 
 #[test]

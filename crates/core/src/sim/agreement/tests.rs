@@ -125,7 +125,7 @@ fn a_missing_or_changed_item_is_found() {
         };
         let (seq, item) = log.iter().rfind(|(_, item)| item.message().is_some() && !item.is_blank()).unwrap();
         assert_eq!(after(&[Change::LogDeleted(*seq)]), [Some(Lack::Item), None]);
-        assert!(matches!(after(&[Change::Log(*seq, item.erased())]), [None, Some(Lack::Recall(_))]));
+        assert!(matches!(after(&[Change::Log(*seq, item.blanked())]), [None, Some(Lack::Recall(_))]));
         let mut message = item.message().unwrap().clone();
         message.class = "other".into();
         let changed = Item::new(item.id, Body::Message(message)).unwrap();

@@ -41,7 +41,7 @@ pub fn imported_messages_have_rows_of_their_own(provider: &mut impl Provider) {
         [Some(2), Some(4), None]
     );
 
-    append(&store, now, &[east.imported(9_000_000, "b", Message::erase), east.recall(&old[2], now)]);
+    append(&store, now, &[east.imported(9_000_000, "b", Message::blank), east.recall(&old[2], now)]);
     // Another node has imported it, too.
     append(&store, now, &[Author::new(2).imported(9_000_000, "b", |_| {})]);
     assert_eq!([2, 3, 4, 7].map(|seq| text(&store, seq).unwrap()), ["a", "{}", "{}", "{}"]);
@@ -54,7 +54,7 @@ pub fn imported_messages_have_rows_of_their_own(provider: &mut impl Provider) {
     append(
         &store,
         now,
-        &[north.imported(9_000_002, "d", latest), east.imported(9_000_007, "d", Message::erase)],
+        &[north.imported(9_000_002, "d", latest), east.imported(9_000_007, "d", Message::blank)],
     );
     append(&store, now, &[north.imported(9_000_005, "c", later)]);
     assert_eq!([8, 9, 10, 12].map(|seq| text(&store, seq).unwrap()), ["{}", "e", "{}", "{}"]);

@@ -75,7 +75,7 @@ impl Planner<'_> {
             let Some(item) = self.stored(row.seq)? else { continue };
             // Different senders can use one message id, so compare the sender too.
             if item.erased_by() == Some(recall.recall_key()) {
-                self.changes.push(Change::Log(row.seq, item.erased()));
+                self.changes.push(Change::Log(row.seq, item.blanked()));
             }
         }
         Ok(())

@@ -55,7 +55,7 @@ impl Planner<'_> {
         marks: RecalledAs,
     ) -> Result<()> {
         for row in self.imported_copies(about, old_id)? {
-            let Some(copy) = self.erase(row, marks)? else { continue };
+            let Some(copy) = self.blank_stored(row, marks)? else { continue };
             // A copy with another time or sender than the recall names has its own amendments and key.
             if copy.concerned().recall_key() != about.recall_key() {
                 self.erase_amendments(copy.concerned())?;

@@ -2,7 +2,7 @@
 //!
 //! Items of different nodes arrive in any order.
 //!
-//! A recall *erases* the content of its message, which is then *blank*. The *marks* of a recall say how
+//! A recall removes the content of its message, which is then *blank*. The *marks* of a recall say how
 //! clients show it. A blank message can arrive before its recall, which is then *awaited*. See also the
 //! [terms](crate::store#terms) of the store.
 //!
@@ -53,8 +53,8 @@ impl<'a> Planner<'a> {
     /// The blank form in which an item is stored if it arrives after its recall.
     pub fn blank(&self, item: &Item) -> Result<Arc<Item>> {
         match item.message() {
-            Some(_) => Ok(item.erased_as(self.recalled_as(item.concerned().recall_key())?)),
-            None => Ok(item.erased()),
+            Some(_) => Ok(item.blanked_as(self.recalled_as(item.concerned().recall_key())?)),
+            None => Ok(item.blanked()),
         }
     }
 
@@ -264,7 +264,7 @@ impl<'a> Planner<'a> {
     pub fn recall(&mut self, about: &Concerned, marks: RecalledAs) -> Result<()> {
         if marks != RecalledAs::default() {
             let key = about.recall_key();
-            let all = self.recalled_as(key)?.and(marks);
+            let all = self.recalled_as(key)?.union(marks);
             self.marks.insert(key, all);
             self.changes.push(Change::Note(Note::recalled_as(key), Some(all.0.into())));
         }
@@ -272,7 +272,7 @@ impl<'a> Planner<'a> {
         for row in self.rows(about.conversation, about.message)? {
             // Different senders can use one id, and a recall concerns only its own sender's message.
             if row.sender == about.user.short() {
-                self.erase(row, marks)?;
+                self.blank_stored(row, marks)?;
             }
         }
         // The id may be that of a message that was imported from another service.
@@ -294,17 +294,17 @@ impl<'a> Planner<'a> {
         self.recall(&Concerned { user: sender, ..*item.concerned() }, item.recalled_as())
     }
 
-    /// Records that a message is recalled, so that its items are erased if they arrive later.
+    /// Records that a message is recalled, so that its items are blanked if they arrive later.
     pub fn note_recall(&mut self, key: RecallKey) {
         self.recalled.insert(key);
         self.changes.push(Change::Recalled(key));
     }
 
-    /// Erases the content of a message. Returns its item as it was before, unless that was deleted.
-    pub fn erase(&mut self, row: Row, marks: RecalledAs) -> Result<Option<Arc<Item>>> {
+    /// Blanks a stored message. Returns its item as it was before, unless that was deleted.
+    pub fn blank_stored(&mut self, row: Row, marks: RecalledAs) -> Result<Option<Arc<Item>>> {
         let Some(item) = self.stored(row.seq)? else { return Ok(None) };
 
-        self.changes.push(Change::Log(row.seq, item.erased_as(marks)));
+        self.changes.push(Change::Log(row.seq, item.blanked_as(marks)));
         let flags = row.flags.with(Flags::RECALLED, true);
         self.changes.push(Change::History(row.message, Row { flags, ..row }));
         Ok(Some(item))

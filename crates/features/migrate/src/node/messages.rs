@@ -74,7 +74,7 @@ pub(super) fn plan(view: View<'_>, rules: &Rules, rows: Vec<Sent>) -> StoreResul
         };
         let Some(((key, stored), recall)) = known.next() else { break };
         if recall.is_some() {
-            message.erase();
+            message.blank();
         }
 
         let earlier = planned.get(&key).and_then(|at| steps[*at].message.as_deref_mut());
@@ -135,7 +135,7 @@ pub(super) fn recalled_meanwhile(view: View<'_>, mut messages: Vec<Message>) -> 
     let keys: Vec<_> = messages.iter().filter_map(key).collect();
     let mut records = view.store.facts_of(&keys)?.into_iter();
     messages.retain(|_| records.next().flatten().is_some());
-    messages.iter_mut().for_each(Message::erase);
+    messages.iter_mut().for_each(Message::blank);
     Ok(messages)
 }
 
@@ -153,7 +153,7 @@ fn recalled(known: &Message, row: &Message) -> Result<Message, Outcome> {
         return Err(Outcome::Failed("the recalled message is that of another user".into()));
     }
     let mut copy = known.clone();
-    copy.erase();
+    copy.blank();
     Ok(copy)
 }
 
