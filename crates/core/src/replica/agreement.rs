@@ -31,7 +31,7 @@ impl Replica {
     /// The vector of what any node of the cluster has. `None` while a node is not linked or has not reported.
     #[must_use]
     pub fn everything(&self) -> Option<Vector> {
-        let mut others = self.replication.others(&self.writer).into_iter();
+        let mut others = self.replication.other_nodes(&self.writer).into_iter();
         others.all(|node| self.replication.has_reported(node)).then(|| self.reachable())
     }
 
@@ -60,7 +60,7 @@ impl Replica {
     /// continue its old ones even if its disk may have lost items.
     #[must_use]
     pub fn risks_gap(&self) -> bool {
-        self.writer.must_continue() && !self.replication.others(&self.writer).is_empty()
+        self.writer.must_continue() && !self.replication.other_nodes(&self.writer).is_empty()
     }
 
     /// Whether this node serves nobody, because it has a [gap](crate::replica::Input::Gap).

@@ -44,7 +44,10 @@ impl Samples {
     /// Records what is stored now.
     pub fn add(&mut self, now: Timestamp, stored: &Arc<Vector>) {
         match self.0.last_mut() {
-            Some(last) if last.stored == *stored => return last.until = now,
+            Some(last) if last.stored == *stored => {
+                last.until = now;
+                return;
+            }
             Some(last) if now.since(last.from) < SAMPLE_EVERY => return,
             _ => {}
         }
@@ -73,7 +76,7 @@ impl Samples {
     ///
     /// Facts, memberships and imported items can be backdated, which would make a backlog look old. Their
     /// time is therefore estimated: it is at least that of the last sample that lacks them.
-    pub fn accepted(&self, item: &Item) -> Timestamp {
+    pub fn accepted_at(&self, item: &Item) -> Timestamp {
         if !matches!(item.body, Body::Fact(..) | Body::Membership(_) | Body::Unreadable)
             && !item.is_imported()
         {
@@ -95,13 +98,14 @@ impl Samples {
         let items = first.map_or(0, |_| 1 + missing.count());
 
         // `items()` has only the newest item of each series. That suffices: a node that has it has all
-        // earlier ones. Both the samples and the items in memory can show since when something is missing.
-        // The earlier time counts.
-        let sampled =
-            self.0.iter().find(|sample| sample.stored.items().any(&lacks)).map(|sample| sample.from);
-        let more = recent.before().items().any(&lacks);
-        let accepted = first.map(|item| self.accepted(item));
-        Backlog { items, more, since: sampled.into_iter().chain(accepted).min() }
+        // earlier ones.
+        let lacks_part_of = |vector: &Vector| vector.items().any(&lacks);
+        let more = lacks_part_of(recent.before());
+
+        let since_sample =
+            self.0.iter().find(|sample| lacks_part_of(&sample.stored)).map(|sample| sample.from);
+        let since_item = first.map(|item| self.accepted_at(item));
+        Backlog { items, more, since: since_sample.into_iter().chain(since_item).min() }
     }
 }
 
@@ -116,7 +120,7 @@ impl Replica {
             let lacks = |item: ItemId| !shares_store && item.series.node != node && !have.covers(item);
             Some(self.samples.backlog(&self.recent, lacks))
         };
-        self.replication.others(&self.writer).into_iter().map(|node| (node, backlog_of(node))).collect()
+        self.replication.other_nodes(&self.writer).into_iter().map(|node| (node, backlog_of(node))).collect()
     }
 
     /// Number of epochs in the log: periods in which a node has numbered its items without a break. The limit

@@ -120,7 +120,7 @@ impl Replica {
     fn below(&self, level: u32) -> impl Iterator<Item = NodeId> {
         // A node that can have peers is configured with `founders`, or has a shared store.
         let has_peers = self.options.founders.is_some() || self.options.store.is_some();
-        let others = if has_peers { self.replication.others(&self.writer) } else { BTreeSet::new() };
+        let others = if has_peers { self.replication.other_nodes(&self.writer) } else { BTreeSet::new() };
 
         // A peer counts only after its first report of which items it has, because that may name further
         // nodes with a lower level.

@@ -481,7 +481,7 @@ impl Replica {
             Frame::Signal(signal) => self.deliver_signal(turn, &signal),
             Frame::Delivered { to, by, id } => self.sessions.delivered(turn, UserId::of(&to), &by, id),
             Frame::EnterRoom(user, room) => {
-                self.enter_room(turn, &user, &room);
+                self.admit_local_sessions_to_room(turn, &user, &room);
             }
             Frame::Session { user, device, at } => {
                 self.follow_timestamp(turn, from, at);

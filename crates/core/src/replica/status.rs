@@ -75,7 +75,7 @@ impl Replica {
     #[must_use]
     pub fn oldest_missing(&self) -> Option<Timestamp> {
         let is_missing = |item: &&Arc<Item>| self.replication.reported().any(|have| !have.covers(item.id));
-        self.recent.iter().find(is_missing).map(|item| self.samples.accepted(item))
+        self.recent.iter().find(is_missing).map(|item| self.samples.accepted_at(item))
     }
 
     /// The node that is responsible for a user: it sends the user's push notifications.

@@ -83,7 +83,7 @@ impl Replication {
     /// items.
     fn have_all_reported(&self, writer: &Writer) -> bool {
         self.links.len() >= self.founders
-            && self.others(writer).into_iter().all(|node| self.has_reported(node))
+            && self.other_nodes(writer).into_iter().all(|node| self.has_reported(node))
     }
 
     /// Lets this node serve users from now on. With `new_epoch`, it first begins a new epoch.

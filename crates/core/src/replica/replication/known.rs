@@ -5,9 +5,9 @@ use crate::{log::Vector, model::NodeId};
 use std::collections::BTreeSet;
 
 impl Replication {
-    /// The other nodes of the cluster: all linked nodes, and those that have been linked or have written
-    /// something, unless an operator has had them forgotten.
-    pub fn others(&self, writer: &Writer) -> BTreeSet<NodeId> {
+    /// The other nodes of the cluster: all linked nodes, and those that were linked or are the author of
+    /// an item, unless an operator has told the cluster to forget them.
+    pub fn other_nodes(&self, writer: &Writer) -> BTreeSet<NodeId> {
         let vectors = self.links.values().map(|link| &link.have).chain([&*writer.stored]);
         // A single node runs under the default name, and can get another name when it joins a cluster. The
         // items under the default name then do not stand for a further node.
@@ -31,7 +31,7 @@ impl Replication {
     }
 
     /// The linked nodes that have reported that they are starting or refuse messages.
-    pub fn unable(&self) -> impl Iterator<Item = NodeId> {
+    pub fn starting_or_refusing(&self) -> impl Iterator<Item = NodeId> {
         self.links
             .iter()
             .filter(|(_, link)| link.reported && (link.refuses || !link.complete))

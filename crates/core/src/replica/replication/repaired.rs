@@ -34,7 +34,7 @@ impl Replication {
     /// Covers the doubtful items that other nodes may have. Until every node has reported, that is all of
     /// them.
     fn saved_elsewhere(&self, writer: &Writer) -> Vector {
-        if !self.others(writer).into_iter().all(|node| self.has_reported(node)) {
+        if !self.other_nodes(writer).into_iter().all(|node| self.has_reported(node)) {
             return self.doubtful.clone();
         }
         let mut all = Vector::new();

@@ -127,9 +127,9 @@ impl Replica {
             }
             Request::Online(users) => self.who_is_online(users),
             Request::EnterRoom { session, room, stays } => {
-                self.enter_room_with(turn, *session, user, room, *stays)?
+                self.admit_session_to_room(turn, *session, user, room, *stays)?
             }
-            Request::EnterRoomEverywhere(room) => self.enter_room_everywhere(turn, user, room)?,
+            Request::EnterRoomEverywhere(room) => self.admit_all_sessions_to_room(turn, user, room)?,
             Request::LeaveRoom(session, room) => {
                 let at = self.clock.tick(turn.now);
                 self.rooms.leave(*session, user.id(), room, at);
@@ -244,7 +244,7 @@ impl Replica {
     }
 
     /// Lets one session of a user enter a chatroom.
-    fn enter_room_with(
+    fn admit_session_to_room(
         &mut self,
         turn: &Turn,
         session: SessionId,
@@ -264,7 +264,7 @@ impl Replica {
     }
 
     /// Lets the sessions of a user on all nodes enter a chatroom.
-    fn enter_room_everywhere(
+    fn admit_all_sessions_to_room(
         &mut self,
         turn: &mut Turn,
         user: &UserKey,
@@ -274,7 +274,7 @@ impl Replica {
             turn.send(peer, Frame::EnterRoom(user.clone(), room.clone()));
         }
 
-        if !self.enter_room(turn, user, room) {
+        if !self.admit_local_sessions_to_room(turn, user, room) {
             return Err(TOO_MANY_ROOMS);
         }
         Ok(Answer::Done)
@@ -282,7 +282,12 @@ impl Replica {
 
     /// Lets the live sessions of a user on this node enter a chatroom, if their tokens may read it. Returns
     /// `false` if one of them is in too many rooms.
-    pub(in crate::replica) fn enter_room(&mut self, turn: &Turn, user: &UserKey, room: &GroupKey) -> bool {
+    pub(in crate::replica) fn admit_local_sessions_to_room(
+        &mut self,
+        turn: &Turn,
+        user: &UserKey,
+        room: &GroupKey,
+    ) -> bool {
         let at = self.clock.tick(turn.now);
         let id = UserId::of(user);
         // Drop the cached permission to send: the room may have been muted while the user was not in it.

@@ -70,7 +70,7 @@ impl Replica {
     /// The other nodes of the cluster. Removed ones are left out even before replication forgets them,
     /// because forgetting takes a fact, which a suspended node cannot write.
     fn other_members(&self) -> BTreeSet<NodeId> {
-        let mut members = self.replication.others(&self.writer);
+        let mut members = self.replication.other_nodes(&self.writer);
         members.retain(|node| !self.observations.removed.contains(node));
         members
     }
@@ -142,7 +142,7 @@ impl Replica {
     #[must_use]
     pub fn unlinked(&self) -> Vec<NodeId> {
         let linked = self.replication.linked().collect();
-        self.replication.others(&self.writer).difference(&linked).copied().collect()
+        self.replication.other_nodes(&self.writer).difference(&linked).copied().collect()
     }
 
     /// The peers that have started, and whose stores refuse messages.
@@ -154,7 +154,7 @@ impl Replica {
     /// The nodes that cannot work, because they are starting or refuse messages. If that is true of this node
     /// and all its peers, the list is empty, so that each does what it can.
     pub(in crate::replica) fn unable(&self) -> Vec<NodeId> {
-        let mut unable: Vec<_> = self.replication.unable().collect();
+        let mut unable: Vec<_> = self.replication.starting_or_refusing().collect();
         if !self.is_ready() || self.writer.refuses() {
             unable.push(self.options.node);
         }
