@@ -209,10 +209,10 @@ impl Collector {
         let files = self.services.files.status();
         // The data counts as replicated only if the copies are complete: no linked node lacks data, this node
         // is not replacing a damaged store, and the uploaded files have their copies, too.
-        let has_copies = self.incomplete.are_peers_whole()
+        let are_copies_complete = self.incomplete.are_peers_whole()
             && !self.upkeep.scrub.is_refilling()
             && files.as_ref().is_some_and(|files| files.counts.is_replicated());
-        let replicated = (self.mesh.is_some() && *responds).then_some(hub.replicated && has_copies);
+        let replicated = (self.mesh.is_some() && *responds).then_some(hub.replicated && are_copies_complete);
 
         let sessions = self.edge.sessions() as u64;
         let remaining = || Drain {

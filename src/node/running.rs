@@ -115,8 +115,8 @@ impl Running {
         // The clients get only a part of the time, so that some is left for the events and the data.
         self.move_clients(time * 3 / 4).await;
         self.finish_events(deadline).await;
-        let has_copies = self.hand_over_data(deadline).await;
-        self.report_drain(has_copies).await;
+        let are_copies_complete = self.hand_over_data(deadline).await;
+        self.report_drain(are_copies_complete).await;
     }
 
     /// Asks the clients to connect to other nodes, and serves them until they have.
@@ -182,13 +182,15 @@ impl Running {
     }
 
     /// Tells the other nodes and the operator how the drain has ended.
-    async fn report_drain(&self, has_copies: bool) {
+    ///
+    /// * `are_copies_complete`: the result of [`Self::hand_over_data`].
+    async fn report_drain(&self, are_copies_complete: bool) {
         let Components { lifecycle, membership, edge, .. } = &self.components;
         let Some(remaining) = lifecycle::remaining(&self.hub, edge, self.mesh.is_some()).await else {
             return;
         };
 
-        let replicated = remaining.replicated && has_copies;
+        let replicated = remaining.replicated && are_copies_complete;
         if replicated && lifecycle.is_requested() {
             membership.announce_drained().await;
         }

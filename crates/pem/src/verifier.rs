@@ -60,14 +60,14 @@ impl Verifier {
     }
 
     /// Whether the operator has configured this very certificate or, for version 1, its issuer.
-    fn is_own(&self, der: &CertificateDer<'_>, certificate: &X509Certificate<'_>) -> bool {
+    fn is_trusted_directly(&self, der: &CertificateDer<'_>, certificate: &X509Certificate<'_>) -> bool {
         let has_signed = |issuer: X509Certificate<'_>| {
             let signed = certificate.tbs_certificate.as_ref();
             let signature = &certificate.signature_value.data;
             issuer.subject().as_raw() == certificate.issuer().as_raw()
                 && (issuer.is_ca() || issuer.version() == X509Version::V1)
                 && issuer.validity().is_valid()
-                && is_signature(self.algorithms.all, &issuer, signed, signature)
+                && is_signed_by(self.algorithms.all, &issuer, signed, signature)
         };
 
         if self.own.iter().any(|own| own[..] == der[..]) {
@@ -85,10 +85,16 @@ impl Verifier {
         intermediates: &[CertificateDer<'_>],
         now: UnixTime,
     ) -> Result<(), Error> {
-        let strict = ParsedCertificate::try_from(der).map_err(|_| CertificateError::UnknownIssuer)?;
+        let web_certificate =
+            ParsedCertificate::try_from(der).map_err(|_| CertificateError::UnknownIssuer)?;
         let algorithms = self.algorithms.all;
-        let verified =
-            verify_server_cert_signed_by_trust_anchor(&strict, &self.roots, intermediates, now, algorithms);
+        let verified = verify_server_cert_signed_by_trust_anchor(
+            &web_certificate,
+            &self.roots,
+            intermediates,
+            now,
+            algorithms,
+        );
 
         let is_self_signed = certificate.subject().as_raw() == certificate.issuer().as_raw();
         verified.map_err(|error| if is_self_signed { CertificateError::UnknownIssuer.into() } else { error })
@@ -101,7 +107,7 @@ fn parse<'a>(der: &'a CertificateDer<'_>) -> Result<X509Certificate<'a>, Error> 
     Ok(certificate)
 }
 
-fn is_signature(
+fn is_signed_by(
     algorithms: &[&dyn SignatureVerificationAlgorithm],
     signer: &X509Certificate<'_>,
     message: &[u8],
@@ -113,7 +119,7 @@ fn is_signature(
 
 /// The rule of libpq: the common name counts if there is no alternative name of the host's kind, and an IP
 /// address can be written as a name.
-fn has_name(certificate: &X509Certificate<'_>, host: &ServerName<'_>) -> bool {
+fn matches_host_like_libpq(certificate: &X509Certificate<'_>, host: &ServerName<'_>) -> bool {
     let text = host.to_str();
     let is_address = matches!(host, ServerName::IpAddress(_));
     let matches = |name: &str| match name.strip_prefix("*.") {
@@ -152,8 +158,8 @@ impl ServerCertVerifier for Verifier {
         }
 
         let certificate = parse(der)?;
-        let is_own = self.is_own(der, &certificate);
-        if !is_own {
+        let is_trusted_directly = self.is_trusted_directly(der, &certificate);
+        if !is_trusted_directly {
             self.verify_issuer(der, &certificate, intermediates, now)?;
         } else if !certificate.validity().is_valid() {
             return Err(CertificateError::Expired.into());
@@ -162,12 +168,15 @@ impl ServerCertVerifier for Verifier {
         // A name that the rule of libpq does not accept has to pass the rules of the web.
         let is_name_accepted = match self.verification {
             Verification::Nothing | Verification::Issuer => true,
-            Verification::IssuerAndName => !self.own.is_empty() && has_name(&certificate, host),
-            Verification::Web => is_own && has_name(&certificate, host),
+            Verification::IssuerAndName => {
+                !self.own.is_empty() && matches_host_like_libpq(&certificate, host)
+            }
+            Verification::Web => is_trusted_directly && matches_host_like_libpq(&certificate, host),
         };
         if !is_name_accepted {
-            let strict = ParsedCertificate::try_from(der).map_err(|_| CertificateError::NotValidForName)?;
-            verify_server_name(&strict, host)?;
+            let web_certificate =
+                ParsedCertificate::try_from(der).map_err(|_| CertificateError::NotValidForName)?;
+            verify_server_name(&web_certificate, host)?;
         }
         Ok(ServerCertVerified::assertion())
     }
@@ -183,7 +192,7 @@ impl ServerCertVerifier for Verifier {
             return verify_tls12_signature(message, der, signed, &self.algorithms);
         }
         let mut offered = self.algorithms.mapping.iter().filter(|(scheme, _)| *scheme == signed.scheme);
-        if offered.any(|(_, algorithms)| is_signature(algorithms, &certificate, message, signed.signature()))
+        if offered.any(|(_, algorithms)| is_signed_by(algorithms, &certificate, message, signed.signature()))
         {
             return Ok(HandshakeSignatureValid::assertion());
         }

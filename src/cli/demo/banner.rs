@@ -13,42 +13,44 @@ use crate::cli::{
 use hongyan_config::Config;
 use std::path::Path;
 
-/// A node and the ID of its process.
-type RunningNode<'a> = (&'a Addresses, u32);
+struct RunningNode<'a> {
+    addresses: &'a Addresses,
+    pid: u32,
+}
 
-/// Prints the banner. `commands` and `processes` have the nodes in the same order. `key` is the app key.
+/// Prints the banner. `commands` and `processes` have the nodes in the same order.
 pub(super) async fn announce(
     arguments: &Arguments,
     commands: &[NodeCommand],
     processes: &[NodeProcess],
-    key: &str,
+    app_key: &str,
     directory: &Path,
 ) -> anyhow::Result<()> {
     let data = Layout::new(directory).data(&commands[0].addresses.name);
-    let first = Config { data, ..Config::default() };
+    let config = Config { data, ..Config::default() };
     let command = format!("hongyan console --data {}", first.data.display());
-    let console = tokio::task::spawn_blocking(move || console::announcement(&first, &command)).await?;
+    let console_line = tokio::task::spawn_blocking(move || console::announcement(&config, &command)).await?;
 
-    let addresses = commands.iter().map(|command| &command.addresses);
-    let nodes: Vec<_> = addresses.zip(processes.iter().map(NodeProcess::pid)).collect();
-    Ok(output::line(&banner(arguments, &nodes, key, directory, console))?)
+    let nodes: Vec<_> = std::iter::zip(commands, processes)
+        .map(|(command, process)| RunningNode { addresses: &command.addresses, pid: process.pid() })
+        .collect();
+    Ok(output::line(&banner(arguments, &nodes, app_key, directory, console_line))?)
 }
 
-/// The whole text. `console` is the line with the link to the console.
 fn banner(
     arguments: &Arguments,
     nodes: &[RunningNode<'_>],
-    key: &str,
+    app_key: &str,
     directory: &Path,
-    console: String,
+    console_line: String,
 ) -> String {
     let delay =
         if arguments.delay == 0 { String::new() } else { format!(" with a delay of {} ms", arguments.delay) };
     let layout = Layout::new(directory);
 
     // There are at least two nodes.
-    let (first, _) = &nodes[0];
-    let (last, last_pid) = &nodes[nodes.len() - 1];
+    let first = nodes[0].addresses;
+    let RunningNode { addresses: last, pid: last_pid } = nodes[nodes.len() - 1];
 
     let mut lines = vec![
         String::new(),
@@ -66,8 +68,8 @@ fn banner(
         "  Open the chat pages of several regions and log in with different names. All of you are in the"
             .to_owned(),
         "  sample group.".to_owned(),
-        console,
-        format!("  App key     {key}"),
+        console_line,
+        format!("  App key     {app_key}"),
         format!(
             "  App secret  run: hongyan app list --show-secret --data {}",
             layout.data(&first.name).display()
@@ -76,7 +78,7 @@ fn banner(
         String::new(),
         "  Commands to try in another terminal:".to_owned(),
     ]);
-    lines.extend(example_commands(first, last, *last_pid));
+    lines.extend(example_commands(first, last, last_pid));
 
     lines.extend([
         format!("  A node that has ended is restarted after {} s.", arguments.restart_after),
@@ -97,7 +99,7 @@ fn banner(
 /// The lines of a table with a row for each node.
 fn node_table(nodes: &[RunningNode<'_>]) -> Vec<String> {
     let mut rows = vec![["REGION", "NODE", "CHAT PAGE", "ADMIN ADDRESS", "PROCESS"].map(str::to_owned)];
-    for (node, pid) in nodes {
+    for RunningNode { addresses: node, pid } in nodes {
         let page = format!("http://{}/", node.clients);
         rows.push([node.region.to_owned(), node.name.clone(), page, node.admin.to_string(), pid.to_string()]);
     }
