@@ -274,9 +274,15 @@ fn run(Arguments { settings, command }: Arguments) -> anyhow::Result<()> {
     }
 
     let misses_service = installation::misses_service(&loaded, &sources);
-    let is_warned = prepare_change(&command, &loaded, misses_service)?;
+    let writes_directory = command.target() == Target::Directory;
+    announce_target(&command, &loaded);
+    if misses_service && writes_directory {
+        warn_of_missed_service(&command)?;
+    }
+    prepare_data_directory(&command, &loaded)?;
+
     dispatch(command, loaded, sources).inspect_err(|_| {
-        if misses_service && !is_warned {
+        if misses_service && !writes_directory {
             eprintln!("{}", installation::advice());
         }
     })
@@ -298,49 +304,38 @@ fn check_control(command: &Command, sources: &Sources) -> anyhow::Result<()> {
     }
 }
 
-/// Prints what the command is about to change. If root runs a command that writes to the data directory, also
-/// arranges that new files belong to the directory's owner (`owner::adopt`).
-///
-/// Returns whether it has warned that the command is not for the service, so that the caller does not repeat
-/// the warning.
-///
-/// * `misses_service`: the machine has a service, but the command names no installation, and so uses
-///   `./data`.
-fn prepare_change(
-    command: &Command,
-    Loaded { config, .. }: &Loaded,
-    misses_service: bool,
-) -> anyhow::Result<bool> {
-    let target = command.target();
+/// Prints what the command is about to change.
+fn announce_target(command: &Command, Loaded { config, .. }: &Loaded) {
     let is_node = matches!(command, Command::Serve(_));
-    if !is_node && let Some(line) = target.describe(config) {
+    if !is_node && let Some(line) = command.target().describe(config) {
         eprintln!("{line}");
     }
-    if target != Target::Directory {
-        // Even a check can create directories in a store that was just restored.
-        if matches!(command, Command::Verify | Command::Repair(_)) {
-            owner::adopt(&config.data);
-        }
-        return Ok(false);
-    }
+}
 
-    // A join into the wrong directory would use up its invitation.
-    if misses_service && matches!(command, Command::Node(_)) {
+/// Warns that the command writes to `./data`, although the machine has a service. Refuses a join, which would
+/// use up its invitation.
+fn warn_of_missed_service(command: &Command) -> anyhow::Result<()> {
+    if matches!(command, Command::Node(_)) {
         bail!(UsageError(format!("{}. To join with ./data, add --data ./data", installation::advice())));
     }
-    if misses_service {
-        eprintln!("Warning: {}", installation::advice());
-    }
+    eprintln!("Warning: {}", installation::advice());
+    Ok(())
+}
 
+/// Arranges that the files which root creates belong to the owner of the data directory.
+fn prepare_data_directory(command: &Command, Loaded { config, .. }: &Loaded) -> anyhow::Result<()> {
     // A rescue stays root, because it runs systemctl. The node can delete the file of the rescue, whoever
     // owns it.
-    if !matches!(command, Command::Rescue(_)) {
+    if command.target() == Target::Directory && !matches!(command, Command::Rescue(_)) {
         if installation::is_control() {
             installation::create_data_directory(config)?;
         }
         owner::adopt(&config.data);
+    } else if matches!(command, Command::Verify | Command::Repair(_)) {
+        // Even a check can create directories in a store that was just restored.
+        owner::adopt(&config.data);
     }
-    Ok(misses_service)
+    Ok(())
 }
 
 fn dispatch(command: Command, loaded: Loaded, sources: Sources) -> anyhow::Result<()> {
