@@ -24,7 +24,7 @@ FROM source AS build
 # The cache mounts speed up later builds. They are not part of the image, so the binary is copied to /out.
 RUN --mount=type=cache,target=/usr/local/cargo/registry \
     --mount=type=cache,target=/src/target \
-    cargo build --profile dist --locked --bin hongyan \
+    AWS_LC_SYS_NO_JITTER_ENTROPY=0 cargo build --profile dist --locked --bin hongyan \
     && install -D --strip target/dist/hongyan /out/hongyan \
     && bash scripts/package/notices.sh /out/licenses
 

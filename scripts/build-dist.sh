@@ -21,6 +21,7 @@ fi
 
 program=$target/$host/dist/hongyan
 training=$target/training
+export AWS_LC_SYS_NO_JITTER_ENTROPY=0
 
 # build FLAG. With --target, the flag does not apply to build scripts and macros.
 build() {
