@@ -13,7 +13,8 @@
 
 use super::{
     Appended, Batch, Change, Checkpoint, GroupOf, HistoryRow, Indexer, Memberships, Note, Result, Row,
-    ScanOrder, Seq, State, Store, Stored, Summary, SummaryChange, forward, index::placeholder, of_user,
+    ScanOrder, Seq, State, Store, Stored, Summary, SummaryChange, common_methods, forward,
+    index::placeholder, of_user,
 };
 use crate::{
     hash::{Map, map},
@@ -371,17 +372,7 @@ impl Store for Erasing {
     }
 
     forward! {
-        state() -> State;
         begin() -> ();
-        checkpoint(seq: Seq) -> Checkpoint;
-        inbox(user: UserId, after: Seq, upto: Seq, limit: usize) -> Vec<Row>;
-        history(
-            conversation: ConversationId,
-            ids: RangeInclusive<MessageId>,
-            order: ScanOrder,
-            upto: Seq,
-            limit: usize
-        ) -> Vec<HistoryRow>;
         messages(
             conversation: ConversationId,
             ids: RangeInclusive<MessageId>,
@@ -389,41 +380,7 @@ impl Store for Erasing {
             upto: Seq,
             limit: usize
         ) -> Vec<HistoryRow>;
-        second_rows(
-            conversation: ConversationId,
-            ids: RangeInclusive<MessageId>,
-            order: ScanOrder,
-            upto: Seq,
-            limit: usize
-        ) -> Vec<HistoryRow>;
         last_pages(conversations: &[ConversationId], upto: Seq, limit: usize) -> Vec<Vec<HistoryRow>>;
-        last_second_rows(conversations: &[ConversationId], upto: Seq) -> Vec<Option<HistoryRow>>;
-        facts_of(keys: &[FactKey]) -> Vec<Option<Fact>>;
-        names(
-            app: &str,
-            prefix: &str,
-            after: Option<(&str, &str)>,
-            limit: usize
-        ) -> Vec<(Arc<str>, Arc<str>)>;
-        current_groups(user: &UserKey, after: Option<&Conversation>, limit: usize) -> Vec<GroupOf>;
-        joined_users(after: &UserKey, memberships: Memberships, limit: usize) -> Vec<UserKey>;
-        former_groups(user: &UserKey, after: Option<&GroupOf>, limit: usize) -> Vec<GroupOf>;
-        summaries_after(
-            user: UserId,
-            after: Option<ConversationId>,
-            limit: usize
-        ) -> (Seq, Vec<(ConversationId, Summary)>);
-        summaries_of(user: UserId, ids: &[ConversationId]) -> (Seq, Vec<Option<Summary>>);
-        fact(key: &FactKey) -> Option<Fact>;
-        groups(user: &UserKey, limit: usize) -> Vec<GroupOf>;
-        members(group: ConversationId, after: &str, limit: usize) -> Vec<(Arc<str>, Changes)>;
-        member(group: ConversationId, user: &str) -> Changes;
-        summaries(user: UserId) -> (Seq, Vec<Summary>);
-        summarize(user: UserId, from: Seq, upto: Seq, changed: &[SummaryChange]) -> ();
-        write_checkpoint(now: Timestamp) -> ();
-        notes(range: RangeInclusive<Note>, limit: usize) -> Vec<(Note, Seq)>;
-        notes_of(notes: &[Note]) -> Vec<Option<Seq>>;
-        clean(changes: &[Change]) -> ();
-        trim(before: Timestamp, limit: usize) -> bool;
     }
+    common_methods!(forward);
 }

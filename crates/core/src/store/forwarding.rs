@@ -11,13 +11,11 @@ macro_rules! forward {
 }
 pub(super) use forward;
 
-/// Uses [`forward`] for the methods that `SkippingDamage` and `Prefetched` both leave unchanged.
-macro_rules! forward_others {
-    () => {
-        forward! {
+/// Passes the signatures of the methods that no wrapper treats specially to a macro such as [`forward`].
+macro_rules! common_methods {
+    ($implement:ident) => {
+        $implement! {
             state() -> State;
-            append(batch: &Batch) -> Appended;
-            log(after: Seq, upto: Seq, limit: usize, bytes: usize) -> Vec<Stored>;
             checkpoint(seq: Seq) -> Checkpoint;
             inbox(user: UserId, after: Seq, upto: Seq, limit: usize) -> Vec<Row>;
             history(
@@ -36,9 +34,7 @@ macro_rules! forward_others {
             ) -> Vec<HistoryRow>;
             last_second_rows(conversations: &[ConversationId], upto: Seq) -> Vec<Option<HistoryRow>>;
             fact(key: &FactKey) -> Option<Fact>;
-            facts(after: &FactKey, limit: usize) -> Vec<(FactKey, Fact)>;
             facts_of(keys: &[FactKey]) -> Vec<Option<Fact>>;
-            erasure(user: UserId) -> Option<Timestamp>;
             names(
                 app: &str,
                 prefix: &str,
@@ -67,4 +63,4 @@ macro_rules! forward_others {
         }
     };
 }
-pub(super) use forward_others;
+pub(super) use common_methods;

@@ -76,7 +76,7 @@ use crate::{
     model::{Clock, Conversation, ConversationId, MessageId, NodeId, Timestamp, UserId, UserKey},
 };
 use bytes::Bytes;
-use forwarding::{forward, forward_others};
+use forwarding::{common_methods, forward};
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeSet, ops::RangeInclusive, sync::Arc};
 

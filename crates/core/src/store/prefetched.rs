@@ -5,7 +5,7 @@
 
 use super::{
     Appended, Batch, Change, Checkpoint, GroupOf, HistoryRow, Memberships, Note, Result, Row, ScanOrder, Seq,
-    State, Store, Stored, Summary, SummaryChange, forward, forward_others,
+    State, Store, Stored, Summary, SummaryChange, common_methods, forward,
 };
 use crate::{
     hash::{Map, map},
@@ -107,7 +107,13 @@ impl Store for Prefetched<'_> {
         known.map_or_else(|| self.store.messages(conversation, ids, order, upto, limit), Ok)
     }
 
-    forward_others!();
+    forward! {
+        append(batch: &Batch) -> Appended;
+        log(after: Seq, upto: Seq, limit: usize, bytes: usize) -> Vec<Stored>;
+        facts(after: &FactKey, limit: usize) -> Vec<(FactKey, Fact)>;
+        erasure(user: UserId) -> Option<Timestamp>;
+    }
+    common_methods!(forward);
 }
 
 #[cfg(test)]

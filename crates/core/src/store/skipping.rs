@@ -3,7 +3,7 @@
 
 use super::{
     Appended, Batch, Change, Checkpoint, GroupOf, HistoryRow, Memberships, Note, Result, Row, ScanOrder, Seq,
-    State, Store, StoreError, Stored, Summary, SummaryChange, forward, forward_others,
+    State, Store, StoreError, Stored, Summary, SummaryChange, common_methods, forward,
 };
 use crate::{
     log::{Changes, Fact, FactKey, Item},
@@ -33,6 +33,10 @@ impl Store for SkippingDamage<'_> {
     }
 
     forward! {
+        append(batch: &Batch) -> Appended;
+        log(after: Seq, upto: Seq, limit: usize, bytes: usize) -> Vec<Stored>;
+        facts(after: &FactKey, limit: usize) -> Vec<(FactKey, Fact)>;
+        erasure(user: UserId) -> Option<Timestamp>;
         messages(
             conversation: ConversationId,
             ids: RangeInclusive<MessageId>,
@@ -42,5 +46,5 @@ impl Store for SkippingDamage<'_> {
         ) -> Vec<HistoryRow>;
         last_pages(conversations: &[ConversationId], upto: Seq, limit: usize) -> Vec<Vec<HistoryRow>>;
     }
-    forward_others!();
+    common_methods!(forward);
 }
