@@ -16,7 +16,7 @@ use hongyan_core::{
 use hongyan_support::throttle::Throttle;
 use parking_lot::Mutex;
 use std::{
-    collections::{BTreeMap, BTreeSet},
+    collections::{BTreeMap, BTreeSet, HashSet},
     fmt::Display,
     sync::{
         Arc, OnceLock, Weak,
@@ -64,6 +64,18 @@ impl Changes {
     pub fn try_next(&mut self) -> Option<Change> {
         // Without `unconstrained`, a task that has used up its Tokio budget would miss a waiting change.
         tokio::task::unconstrained(self.next()).now_or_never()
+    }
+
+    /// Takes the waiting changes, and returns their owners in `app`. `None` if changes were missed.
+    pub fn take_owners(&mut self, app: &str) -> Option<HashSet<UserKey>> {
+        let mut owners = HashSet::new();
+        while let Some(change) = self.try_next() {
+            let Change::Record(owner, _) = change else { return None };
+            if owner.app() == app {
+                owners.insert(owner);
+            }
+        }
+        Some(owners)
     }
 }
 

@@ -8,8 +8,8 @@ use hongyan_core::{
     model::{Timestamp, UserKey},
     store::StoreError,
 };
-use hongyan_hub::{AppCache, Change, Changes, Hub};
-use std::{collections::HashSet, sync::Arc};
+use hongyan_hub::{AppCache, Changes, Hub};
+use std::sync::Arc;
 
 /// Registrations that are read at a time.
 const ROWS: usize = 5_000;
@@ -86,16 +86,7 @@ async fn load(hub: &Hub, app: &str) -> Result<List, StoreError> {
 
 /// Applies the changes since the list was read. If some of them are unknown, loads the whole list again.
 async fn update(hub: &Hub, app: &str, List { mut users, mut changes }: List) -> Result<List, StoreError> {
-    let mut changed = HashSet::new();
-    while let Some(change) = changes.try_next() {
-        match change {
-            Change::Record(user, _) if user.app() == app => {
-                changed.insert(user);
-            }
-            Change::Record(..) => {}
-            Change::Unknown => return load(hub, app).await,
-        }
-    }
+    let Some(changed) = changes.take_owners(app) else { return load(hub, app).await };
     if changed.is_empty() {
         return Ok(List { users, changes });
     }

@@ -11,7 +11,7 @@ use hongyan_core::{
     read::{self, View},
     store::StoreError,
 };
-use hongyan_hub::{AppCache, Change, Changes, Hub};
+use hongyan_hub::{AppCache, Changes, Hub};
 use std::{collections::HashSet, sync::Arc};
 
 /// Users who are read at a time.
@@ -138,17 +138,7 @@ async fn load(hub: &Hub, app: &str) -> Result<List, StoreError> {
 
 /// Applies the changes since a list was last read.
 async fn update(hub: &Hub, app: &str, List { users, mut changes }: List) -> Result<List, StoreError> {
-    let mut changed = HashSet::new();
-    while let Some(change) = changes.try_next() {
-        match change {
-            Change::Record(user, _) if user.app() == app => {
-                changed.insert(user);
-            }
-            Change::Record(..) => {}
-            // Changes were missed, so any user may have changed.
-            Change::Unknown => return load(hub, app).await,
-        }
-    }
+    let Some(changed) = changes.take_owners(app) else { return load(hub, app).await };
     if changed.is_empty() {
         return Ok(List { users, changes });
     }
