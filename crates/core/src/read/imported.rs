@@ -70,7 +70,7 @@ pub(super) fn is_removed(
     if removed.is_empty() || !newest.is_imported() {
         return Ok(removed.covers(newest.id));
     }
-    let newest_not_imported = view.newest_rows(conversation, MessageId(0)..=MessageId::MAX, 1)?.pop();
+    let newest_not_imported = view.newest_row(conversation)?;
     Ok(newest_not_imported.is_none_or(|(_, row)| removed.covers(row.item)))
 }
 

@@ -154,6 +154,11 @@ impl View<'_> {
         self.store.messages(conversation, ids, ScanOrder::Descending, self.end.seq, limit)
     }
 
+    /// The row of a conversation's newest message that was not imported.
+    pub fn newest_row(&self, conversation: ConversationId) -> Result<Option<HistoryRow>> {
+        Ok(self.newest_rows(conversation, MessageId(0)..=MessageId::MAX, 1)?.pop())
+    }
+
     /// All rows with one id, including those of imported messages.
     fn rows_of(&self, conversation: ConversationId, id: MessageId) -> Result<Vec<Row>> {
         let read = |stored_under| self.oldest_rows(stored_under, id..=id, ALL_ROWS);

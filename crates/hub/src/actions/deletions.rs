@@ -13,7 +13,7 @@ use hongyan_core::{
     model::{Flags, Kind, Message, MessageId, Origin, Timestamp, UserId, UserKey},
     read::{self, View},
     replica::Request,
-    store::{ScanOrder, StoreError},
+    store::StoreError,
     time::DAY,
 };
 use std::{ops::RangeInclusive, sync::Arc, time::Duration};
@@ -230,14 +230,8 @@ fn removals(
     now: Timestamp,
 ) -> Result<Requests, StoreError> {
     // The id of a client's message can be ahead of the clock.
-    let newest = view.store.messages(
-        group.conversation(),
-        MessageId(0)..=MessageId::MAX,
-        ScanOrder::Descending,
-        view.end.seq,
-        1,
-    )?;
-    let id = MessageId::last_at(newest.first().map_or(now, |(id, _)| id.time().max(now)));
+    let newest = view.newest_row(group.conversation())?;
+    let id = MessageId::last_at(newest.map_or(now, |(id, _)| id.time().max(now)));
 
     let clear = Request::Amend { conversation: group.named(), id, change: Amend::Clear };
     // A read mark for all that this node has stored. `removed` takes the conversation off the user's list.

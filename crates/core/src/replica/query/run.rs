@@ -16,7 +16,7 @@ use crate::{
         restrictions::{Barriers, Sender},
     },
     replica::{Caller, Target, Welcome, target},
-    store::{Result, ScanOrder},
+    store::Result,
     time::{self, HOUR},
 };
 use std::{sync::Arc, time::Duration};
@@ -263,14 +263,8 @@ fn closing(view: View<'_>, room: GroupKey, created: &Fact, now: Timestamp) -> Re
         return Ok(is_due.then_some(ClosingRoom { room, closing: Closing::Due }));
     }
 
-    let newest = view.store.messages(
-        room.conversation(),
-        MessageId(0)..=MessageId::MAX,
-        ScanOrder::Descending,
-        view.end.seq,
-        1,
-    )?;
-    let last_used = newest.first().map_or(created.at, |(_, row)| row.at.max(created.at));
+    let newest = view.newest_row(room.conversation())?;
+    let last_used = newest.map_or(created.at, |(_, row)| row.at.max(created.at));
     let closes_idle = setting(GroupSetting::ClosesIdle)?.filter(is_of_this_room);
     let max_idle = match closes_idle.and_then(|fact| fact.value) {
         Some(FactValue::Number(minutes)) => time::minutes(minutes),
