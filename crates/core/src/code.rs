@@ -131,7 +131,6 @@ impl Code {
     pub const fn of(why: &Refused) -> Self {
         match why {
             Refused::Blocked { .. } => Self::Blocked,
-            Refused::Banned { .. } => Self::Banned,
             Refused::TokenRevoked => Self::TokenExpired,
             Refused::Muted { .. } => Self::Muted,
             Refused::NotMember { .. } => Self::NotMember,

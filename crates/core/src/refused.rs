@@ -16,12 +16,6 @@ pub enum Refused {
         /// The receiver.
         to: Arc<str>,
     },
-    /// The user is banned.
-    #[error("the user is banned until {until} (microseconds since 1970)")]
-    Banned {
-        /// When the ban ends.
-        until: Timestamp,
-    },
     /// The user may not do this.
     #[error("{0}")]
     NotAllowed(&'static str),
