@@ -10,7 +10,7 @@
 use super::{
     certs::node_of,
     trust::{Trust, Verifier},
-    verification::{chain, client_verifier, describe, provider, roots},
+    verification::{algorithms, chain, client_verifier, describe, provider, roots, signature_methods},
 };
 use parking_lot::RwLock;
 use quinn::crypto::rustls::{QuicClientConfig, QuicServerConfig};
@@ -21,7 +21,6 @@ use rustls::{
         danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier},
         verify_server_cert_signed_by_trust_anchor,
     },
-    crypto::{CryptoProvider, verify_tls12_signature, verify_tls13_signature},
     pki_types::{CertificateDer, PrivateKeyDer, ServerName, UnixTime},
     server::{ParsedCertificate, danger::ClientCertVerifier},
 };
@@ -234,7 +233,7 @@ impl Files {
         let roots = roots(&self.ca)?;
         Ok(Verifiers {
             of_clients: client_verifier(&roots)?,
-            of_servers: Arc::new(NodeCertVerifier { roots, provider: provider() }),
+            of_servers: Arc::new(NodeCertVerifier { roots }),
         })
     }
 }
@@ -271,7 +270,6 @@ pub(super) fn peer_certificate(connection: &quinn::Connection) -> Option<Certifi
 #[derive(Debug)]
 struct NodeCertVerifier {
     roots: Arc<RootCertStore>,
-    provider: Arc<CryptoProvider>,
 }
 
 impl ServerCertVerifier for NodeCertVerifier {
@@ -284,7 +282,7 @@ impl ServerCertVerifier for NodeCertVerifier {
         now: UnixTime,
     ) -> Result<ServerCertVerified, Error> {
         let parsed = ParsedCertificate::try_from(end_entity)?;
-        let algorithms = self.provider.signature_verification_algorithms.all;
+        let algorithms = algorithms().all;
         verify_server_cert_signed_by_trust_anchor(&parsed, &self.roots, intermediates, now, algorithms)?;
         match node_of(end_entity) {
             Some(_) => Ok(ServerCertVerified::assertion()),
@@ -292,27 +290,7 @@ impl ServerCertVerifier for NodeCertVerifier {
         }
     }
 
-    fn verify_tls12_signature(
-        &self,
-        message: &[u8],
-        cert: &CertificateDer<'_>,
-        dss: &DigitallySignedStruct,
-    ) -> Result<HandshakeSignatureValid, Error> {
-        verify_tls12_signature(message, cert, dss, &self.provider.signature_verification_algorithms)
-    }
-
-    fn verify_tls13_signature(
-        &self,
-        message: &[u8],
-        cert: &CertificateDer<'_>,
-        dss: &DigitallySignedStruct,
-    ) -> Result<HandshakeSignatureValid, Error> {
-        verify_tls13_signature(message, cert, dss, &self.provider.signature_verification_algorithms)
-    }
-
-    fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
-        self.provider.signature_verification_algorithms.supported_schemes()
-    }
+    signature_methods!();
 
     fn root_hint_subjects(&self) -> Option<&[DistinguishedName]> {
         None

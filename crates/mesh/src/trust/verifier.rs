@@ -9,11 +9,10 @@
 //! them later in the handshake.
 
 use super::{Ticket, Trust, public_key};
-use crate::{certs, verification};
+use crate::{certs, verification::signature_methods};
 use rustls::{
     CertificateError, DigitallySignedStruct, DistinguishedName, Error, SignatureScheme,
     client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier},
-    crypto::{WebPkiSupportedAlgorithms, verify_tls12_signature, verify_tls13_signature},
     pki_types::{CertificateDer, ServerName, UnixTime},
     server::danger::{ClientCertVerified, ClientCertVerifier},
 };
@@ -59,37 +58,6 @@ impl Verifier {
     }
 }
 
-fn algorithms() -> WebPkiSupportedAlgorithms {
-    verification::provider().signature_verification_algorithms
-}
-
-/// The methods that both traits have.
-macro_rules! signatures {
-    () => {
-        fn verify_tls12_signature(
-            &self,
-            message: &[u8],
-            certificate: &CertificateDer<'_>,
-            signed: &DigitallySignedStruct,
-        ) -> Result<HandshakeSignatureValid, Error> {
-            verify_tls12_signature(message, certificate, signed, &algorithms())
-        }
-
-        fn verify_tls13_signature(
-            &self,
-            message: &[u8],
-            certificate: &CertificateDer<'_>,
-            signed: &DigitallySignedStruct,
-        ) -> Result<HandshakeSignatureValid, Error> {
-            verify_tls13_signature(message, certificate, signed, &algorithms())
-        }
-
-        fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
-            algorithms().supported_schemes()
-        }
-    };
-}
-
 impl ServerCertVerifier for Verifier {
     fn verify_server_cert(
         &self,
@@ -102,7 +70,7 @@ impl ServerCertVerifier for Verifier {
         self.verify(certificate).map(|()| ServerCertVerified::assertion())
     }
 
-    signatures!();
+    signature_methods!();
 }
 
 impl ClientCertVerifier for Verifier {
@@ -119,7 +87,7 @@ impl ClientCertVerifier for Verifier {
         self.verify(certificate).map(|()| ClientCertVerified::assertion())
     }
 
-    signatures!();
+    signature_methods!();
 }
 
 #[cfg(test)]
