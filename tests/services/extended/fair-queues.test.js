@@ -289,7 +289,6 @@ describe('fair queues', { concurrency: 2 }, () => {
   });
 
   test('others are notified while the push service of a member of many groups hangs', async (t) => {
-    // scripts/bench/push-hanging.js measures their delay.
     const { node, flood, notifyOthers } = await startSlowPush(t, HANDOVERS + 8);
     await flood((group) => `member-of-${group}`);
     await notifyOthers();
