@@ -9,7 +9,10 @@
 //! them later in the handshake.
 
 use super::{Ticket, Trust, public_key};
-use crate::{certs, verification::signature_methods};
+use crate::{
+    certs,
+    verification::{self, signature_methods},
+};
 use rustls::{
     CertificateError, DigitallySignedStruct, DistinguishedName, Error, SignatureScheme,
     client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier},
