@@ -64,7 +64,7 @@ import { fileIn, hasFile, mustWait, needsKeeping } from './upload-rules.js';
 /** @typedef {{onProgress(progress: {loaded: number, total: number}): void, signal: AbortSignal}} Transfer */
 
 /** The server takes no files. */
-const UNAVAILABLE = new Set(['not_allowed', 'not_supported', 'bad_frame']);
+const UNAVAILABLE = new Set(['not_allowed', 'not_supported']);
 
 /** Pause before the next look at uploads that another chat has, or whose chatroom is not joined yet, ms. */
 const ADOPTION_PAUSE = 1000;
