@@ -1,4 +1,4 @@
-/** Joins the *pieces* of streamed messages: the frames in which a text arrives while it is being written. */
+/** Joins the pieces of streamed messages. */
 
 /** Open streams that a device follows, at most. The oldest one is forgotten, so that the page sees only its end. */
 const FOLLOWED = 1000;

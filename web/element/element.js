@@ -9,7 +9,7 @@
  * - A *run* (run.js) is one user's session, with its chat. runs.js begins and ends them, and chat-loader.js loads
  *   their chats. This file has what the page sees: attributes, properties, methods and events.
  * - A *failure* is why there is no session. A *fault* is why there is no chat although there is a session.
- * - A *key* names a conversation. If an attribute such as `with` is set, the element shows *only* that one.
+ * - If an attribute such as `with` is set, the element shows *only* that conversation.
  *
  * Most setters and attributes only note their values. `#update` then applies all of them together.
  */

@@ -1,7 +1,4 @@
-/**
- * Whom the user can call, and what the *record* of a call says. The record is the message that the node keeps of each
- * call. Pure.
- */
+/** Whom the user can call, and what a call record says. Pure. */
 
 import { readRecord } from '../../sdk/js/calls/record.js';
 import { duration } from '../format.js';

@@ -2,8 +2,8 @@
  * Which parts of the page's state an event makes outdated. Pure. service/sync.js loads these parts again.
  *
  * A `Rule` lists the parts for one event, such as `['members', key, pause]`. An entry `false` is skipped, so that a
- * rule can write `condition && entry`. `key` names a conversation. A *hint* is an event that says that something has
- * changed, but not how. Pauses grow with the size of a conversation, because all its people cause requests.
+ * rule can write `condition && entry`. Pauses grow with the size of a conversation, because all its people cause
+ * requests.
  */
 
 import { announcesChange, hasMembers, keyOf, KIND, parseKey } from './conversation.js';

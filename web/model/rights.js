@@ -3,8 +3,8 @@
  *
  * The server enforces the same rules (docs/protocol.md, "Rights"). If a node sends no rights, nothing is forbidden.
  *
- * Rights have two sources. The app's *policy* forbids things to all its users. The *scope* of a token lists what that
- * token may do. A token without a scope is limited by the policy alone, and moderates no chatroom.
+ * Rights have two sources: the app's policy and the token's scope. A token without a scope is limited by the policy
+ * alone, and moderates no chatroom.
  */
 
 import { hasMembers, KIND } from './conversation.js';

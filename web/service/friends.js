@@ -1,5 +1,5 @@
 /**
- * The *remarks* (the user's own names for friends), and the number of requests that wait for the user.
+ * The user's remarks for friends, and the number of requests that wait for the user.
  *
  * Emits `friends` and `requests` when lists of these are outdated, and `count` when `waiting` has changed.
  */

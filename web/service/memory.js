@@ -3,7 +3,6 @@
  * network.
  *
  * Terms:
- * - A *key* names a conversation.
  * - A message in a group can go to only some members, its *audience*. A reply to it is limited likewise, so the reply
  *   of a draft also decides who gets the text (`reply.options.to`).
  * - An *unsent* text is a message that a reload would lose, such as a refused one. `keepUnsent` puts it in front of the

@@ -1,4 +1,4 @@
-/** Reports of messages. The reports of one message form a *case*, which has a copy of the message. */
+/** Reports of messages. A case has a copy of its message. */
 
 import { Field } from './fields.js';
 import { NO, and, is, not, or } from './logic.js';
