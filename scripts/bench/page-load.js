@@ -24,6 +24,7 @@ import { parseArgs } from 'node:util';
 
 import { launch } from '../../tests/browser/support/browser.js';
 import { Server } from '../../tests/browser/support/server.js';
+import { publishText } from '../../tests/support/server-api.js';
 import { DEADLINE } from '../../tests/support/wait.js';
 
 const { values: options, positionals } = parseArgs({
@@ -169,13 +170,7 @@ const server = await Server.start();
 const proxy = createServer((socket) => delay(socket, server.port));
 const url = await listen(proxy);
 const token = await server.token('ann');
-for (let n = 0; n < 20; n++)
-  await server.api('message/private/publish', {
-    fromUserId: `user${n}`,
-    toUserId: 'ann',
-    objectName: 'RC:TxtMsg',
-    content: '{"content":"Shall we meet at eight?"}',
-  });
+for (let n = 0; n < 20; n++) await publishText(server, 'private', `user${n}`, 'ann', 'Shall we meet at eight?');
 /** The page asks its back end for a new token, which takes a round trip. */
 const GET_TOKEN = `<script>
   document.querySelector('hongyan-chat').getToken = () => fetch('/token').then((response) => response.text());

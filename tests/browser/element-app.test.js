@@ -8,7 +8,7 @@ import { json } from 'node:stream/consumers';
 import { after, describe } from 'node:test';
 import { text } from '../support/sdk-client.js';
 import { until } from '../support/wait.js';
-import { connect, useChatPage } from './support/chat-page.js';
+import { connect, token, useChatPage } from './support/chat-page.js';
 import { it } from './support/it.js';
 import { Person, PHONE } from './support/person.js';
 import { Visitor } from './support/site.js';
@@ -26,7 +26,6 @@ const gatewayUrl = `http://127.0.0.1:${gateway.address().port}`;
 const settings = ['allow_hosts=127.0.0.1', `gateway_url=${gatewayUrl}`, 'delay=0'];
 useChatPage(settings.flatMap((setting) => ['--set', `push.${setting}`]));
 
-const token = (user) => Person.server.token(user, user[0].toUpperCase() + user.slice(1));
 const set = (app, values) => app.run((chat, all) => void Object.assign(chat, all), values);
 const stored = (app) => app.page.evaluate(() => JSON.stringify([{ ...localStorage }, { ...sessionStorage }]));
 

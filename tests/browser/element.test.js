@@ -4,15 +4,12 @@ import assert from 'node:assert/strict';
 import { describe } from 'node:test';
 import { text } from '../support/sdk-client.js';
 import { until } from '../support/wait.js';
-import { connect, publish, useChatPage } from './support/chat-page.js';
+import { connect, say, token, useChatPage } from './support/chat-page.js';
 import { it } from './support/it.js';
 import { Person, PHONE } from './support/person.js';
 import { Visitor } from './support/site.js';
 
 useChatPage();
-
-const token = (user) => Person.server.token(user, user[0].toUpperCase() + user.slice(1));
-const say = (from, to, words) => publish(from, to, 'RC:TxtMsg', { content: words });
 
 const AGGRESSIVE = `<style>
   * { font: italic 26px/3 serif !important; letter-spacing: 4px; text-transform: uppercase; text-align: right; color: #900; box-sizing: content-box; }

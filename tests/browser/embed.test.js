@@ -8,7 +8,7 @@ import { say as sayAt, startNodes } from '../services/support/push.js';
 import { call } from '../support/server-api.js';
 import { until } from '../support/wait.js';
 import { newPage } from './support/browser.js';
-import { act, connect, holds, publish, useChatPage } from './support/chat-page.js';
+import { act, connect, holds, publish, say, useChatPage } from './support/chat-page.js';
 import { App, Phone, TRANSPORTS } from './support/embed.js';
 import { it } from './support/it.js';
 import { Person, PHONE } from './support/person.js';
@@ -18,7 +18,6 @@ useChatPage();
 const UNPARSABLE = { contentType: 'text/javascript', body: 'a syntax of the future' };
 
 const token = (user) => Person.server.token(user);
-const say = (from, to, words) => publish(from, to, 'RC:TxtMsg', { content: words });
 
 async function serve(t, handler) {
   const server = createServer(handler).on('upgrade', (_, socket) => socket.destroy());

@@ -8,7 +8,7 @@ import { after, describe } from 'node:test';
 import { ulid } from '../../sdk/js/ulid.js';
 import { open } from '../support/frame-client.js';
 import { until } from '../support/wait.js';
-import { publish, useChatPage } from './support/chat-page.js';
+import { say, useChatPage } from './support/chat-page.js';
 import { it } from './support/it.js';
 import { Person } from './support/person.js';
 import { App } from './support/react-native.js';
@@ -25,7 +25,6 @@ after(() => gateway.close());
 useChatPage(['--set', `push.gateway_url=http://127.0.0.1:${gateway.address().port}`, '--set', 'push.delay=0']);
 
 const token = (user) => Person.server.token(user, user);
-const say = (from, to, words) => publish(from, to, 'RC:TxtMsg', { content: words });
 const shown = (app, words) => app.page.locator('.message', { hasText: words }).last().waitFor();
 const errorCodes = (app) => app.events.Error.map(({ code }) => code);
 const property = (app, name) => app.page.evaluate((key) => document.querySelector('hongyan-chat')?.[key], name);

@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { after, before, describe } from 'node:test';
 import { RealNode, environment } from '../support/real-node.js';
 import { client, text } from '../support/sdk-client.js';
+import { createGroup, publishText } from '../support/server-api.js';
 import { until } from '../support/wait.js';
 import { it } from './support/it.js';
 import { binary } from './support/server.js';
@@ -29,14 +30,7 @@ async function api(path, fields) {
   return answer;
 }
 const token = async (userId) => (await api('user/getToken', { userId, name: userId })).token;
-const publish = (kind, fromUserId, to, content, more) =>
-  api(`message/${kind}/publish`, {
-    fromUserId,
-    [kind === 'group' ? 'toGroupId' : 'toUserId']: to,
-    objectName: 'RC:TxtMsg',
-    content: JSON.stringify({ content }),
-    ...more,
-  });
+const publish = (...message) => publishText({ api }, ...message);
 const say = (app, kind, target, content, options) => app.call('send', kind, target, 'RC:TxtMsg', { content }, options);
 const contents = ({ list }) => list.map(({ content }) => content.content);
 const pick = (object, ...keys) => keys.map((key) => object[key]);
@@ -58,11 +52,7 @@ for (const [number, sdk] of versions.filter((one) => SDKS.includes(one)).entries
       [ann, bo] = await Promise.all([site.open(sdk, node.url), site.open(sdk, node.url)]);
       cy = client(node);
       await cy.connect(await token(CY));
-      await api('group/create', [
-        ['groupId', CLUB],
-        ['groupName', 'Club'],
-        ...[ANN, BO, CY].map((user) => ['userId', user]),
-      ]);
+      await createGroup({ api }, CLUB, 'Club', [ANN, BO, CY]);
     });
     after(async () => {
       await Promise.all([ann.close(), bo.close(), cy.disconnect()]);

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { cpSync, mkdirSync, readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
@@ -8,7 +7,6 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { Cluster } from '../support/cluster.js';
 import { binary } from '../support/node-process.js';
-import { environment } from '../support/real-node.js';
 import { text } from '../support/sdk-client.js';
 import { until } from '../support/wait.js';
 import { Backend } from './support/backend.js';
@@ -28,22 +26,10 @@ after(async () => {
   await cluster.stop();
 });
 
-const data = (node) => join(cluster.directory, node.name);
-
-/** Runs a command for a node. */
-function run(node, ...words) {
-  const flags = ['--data', data(node), '--admin-listen', `127.0.0.1:${node.adminPort}`];
-  return new Promise((resolve) => {
-    execFile(binary, [...words, ...flags], { env: environment }, (error, stdout, stderr) =>
-      resolve({ failed: Boolean(error), stdout, stderr }),
-    );
-  });
-}
-
 async function app(node, ...words) {
-  const { failed, stdout, stderr } = await run(node, 'app', ...words);
-  assert.ok(!failed, stderr);
-  return stdout;
+  const { code, out, err } = await node.command('app', ...words);
+  assert.equal(code, 0, err);
+  return out;
 }
 
 const secretIn = (output) => /App secret +(\S+)/.exec(output)[1];
@@ -67,8 +53,8 @@ test('an app is created, changed and disabled at any node', async () => {
   const shop = backend(west, 'shop', secret);
   await until(async () => (await code(shop)) === 200);
   const ann = await shop.connect('ann');
-  assert.match((await run(west, 'app', 'create', '--key', 'shop')).stderr, /already exists/);
-  await shop.connect('bo', (await run(west, 'token', '--app', 'shop', '--user', 'bo')).stdout.trim());
+  assert.match((await west.command('app', 'create', '--key', 'shop')).err, /already exists/);
+  await shop.connect('bo', (await west.command('token', '--app', 'shop', '--user', 'bo')).out.trim());
 
   await app(west, 'update', 'shop', '--name', '商店');
   await until(async () => /^shop +enabled +商店$/m.test(await app(east, 'list')));
@@ -160,12 +146,12 @@ test('status reports configured apps that differ, until one is shared', async ()
   for (const node of [east, west]) {
     await until(async () => /^the app game is configured on east, but not on west\./.test(await problems(node)));
   }
-  assert.match((await run(west, 'app', 'create', '--key', 'game')).stderr, /already exists/);
+  assert.match((await west.command('app', 'create', '--key', 'game')).err, /already exists/);
   const own = secretIn(await app(west, 'create', '--key', 'game', '--local', '--show-secret'));
   await until(async () => /^the app game has different secrets on west and east\./.test(await problems(west)));
-  const { stdout } = await run(west, 'status');
-  assert.match(stdout, /hongyan app share game/);
-  assert.ok(!stdout.includes(secret) && !stdout.includes(own));
+  const { out } = await west.command('status');
+  assert.match(out, /hongyan app share game/);
+  assert.ok(!out.includes(secret) && !out.includes(own));
 
   await app(east, 'share', 'game');
   await until(async () => (await code(backend(west, 'game', secret))) === 200);
@@ -181,10 +167,10 @@ test('changes need access to the data directory of a running node', async () => 
   for (const headers of [{}, { 'hongyan-admin-token': '' }, { 'hongyan-admin-token': '0'.repeat(32) }]) {
     assert.equal((await fetch(`${east.admin}/apps`, { method: 'POST', headers, body })).status, 403);
   }
-  assert.equal(statSync(join(data(east), 'admin.json')).mode & 0o777, 0o600);
-  const copy = { name: 'copy', adminPort: east.adminPort };
-  mkdirSync(data(copy));
-  cpSync(join(data(east), 'admin.json'), join(data(copy), 'admin.json'));
+  assert.equal(statSync(join(east.data, 'admin.json')).mode & 0o777, 0o600);
+  const copy = { data: join(cluster.directory, 'copy'), admin: east.admin, command: east.command };
+  mkdirSync(copy.data);
+  cpSync(join(east.data, 'admin.json'), join(copy.data, 'admin.json'));
   for (const [node, words, message] of [
     [copy, ['disable', 'shop'], /no node .* is running in the data directory/],
     [east, ['disable', 'nothing'], /no app with this key/],
@@ -197,9 +183,9 @@ test('changes need access to the data directory of a running node', async () => 
       /no \[\[apps\]\] with this key/,
     ],
   ]) {
-    const { failed, stderr } = await run(node, 'app', ...words);
-    assert.ok(failed);
-    assert.match(stderr, message);
+    const result = await node.command('app', ...words);
+    assert.notEqual(result.code, 0);
+    assert.match(result.err, message);
   }
 });
 
@@ -211,8 +197,8 @@ test('with a key file, the store has no secrets, and a node without the key is r
   const secret = secretIn(await app(east, 'create', '--key', 'bank', '--show-secret'));
   for (const node of [east, west])
     await until(async () => /^west cannot decrypt the app bank\./.test(await problems(node)));
-  const files = readdirSync(data(west), { recursive: true })
-    .map((name) => join(data(west), name))
+  const files = readdirSync(west.data, { recursive: true })
+    .map((name) => join(west.data, name))
     .filter((path) => statSync(path).isFile());
   const stored = Buffer.concat(files.map((path) => withPlainBlocks(readFileSync(path))));
   assert.deepEqual([stored.includes('{"encrypted":'), stored.includes(secret)], [true, false]);

@@ -15,13 +15,7 @@ const message = (type, content, more) => ({ 1: 3, 2: type, 3: JSON.stringify(con
 
 describe('features together', { concurrency: 4 }, () => {
   test("a stream is one event, one notification and one message for RongCloud's clients; an edit is none", async (t) => {
-    const {
-      node,
-      node: { backend },
-      receiver,
-      service,
-      users,
-    } = await start(t, { hooks: ['messages'] });
+    const { node, backend, receiver, service, users } = await start(t, { hooks: ['messages'] });
     const subscription = await absent(node, service, 'bo');
     await backend.call('group/create', { groupId: 'club', groupName: 'club', userId: ['ann', 'bo', 'cy'] });
     const [ann, cy] = [await users.connect(node, 'ann'), await vendorClient(node, await node.token('cy'))];
@@ -59,12 +53,7 @@ describe('features together', { concurrency: 4 }, () => {
   });
 
   test("broadcasts and templates reach push, webhooks and RongCloud's clients", async (t) => {
-    const {
-      node,
-      node: { backend },
-      receiver,
-      service,
-    } = await start(t, { hooks: ['messages'] });
+    const { node, backend, receiver, service } = await start(t, { hooks: ['messages'] });
     const [subscription, cy] = [await absent(node, service, 'bo'), await vendorClient(node, await node.token('cy'))];
     const notice = { fromUserId: 'shop', objectName: 'RC:TxtMsg', content: { content: 'sale' } };
     const { messageUID } = await backend.call('message/broadcast', { ...notice, pushExt: { title: 'Shop' } });
@@ -159,11 +148,7 @@ describe('features together', { concurrency: 4 }, () => {
   });
 
   test("RongCloud's clients, the server API and push agree on the level of a conversation", async (t) => {
-    const {
-      node,
-      node: { backend },
-      service,
-    } = await start(t);
+    const { node, backend, service } = await start(t);
     const [subscription, token] = [await absent(node, service, 'bo'), await node.token('bo')];
     await backend.call('group/create', { groupId: 'club', groupName: 'club', userId: 'bo' });
     const club = { conversationType: 3, requestId: 'bo', targetId: 'club' };
@@ -207,12 +192,7 @@ describe('features together', { concurrency: 4 }, () => {
   });
 
   test("an app of the cluster has webhooks, push, files and RongCloud's clients at another node, until it is disabled", async (t) => {
-    const {
-      nodes: [east, west],
-      receiver,
-      service,
-      directory,
-    } = await start(t, { count: 2 });
+    const { east, west, receiver, service, directory } = await start(t, { count: 2 });
     const secret = /App secret +(\S+)/.exec(await succeeds(east, 'app', 'create', '--key', 'shop', '--show-secret'))[1];
     const file = join(directory, 'shop.toml');
     writeFileSync(

@@ -40,12 +40,7 @@ describe('hongyan migrate', { concurrency: 3 }, () => {
       { skip },
       async (t) => {
         const settings = async () => (store === 'files' ? {} : { 'store.url': await postgres(t) });
-        const {
-          nodes: [east, west],
-          users,
-          receiver,
-          service,
-        } = await start(t, { count: 2, hooks: ['messages'], settings });
+        const { east, west, users, receiver, service } = await start(t, { count: 2, hooks: ['messages'], settings });
         const [ann, bo] = [await users.connect(east, 'ann'), await users.connect(west, 'bo')];
         const [away, vendor] = [
           await users.connect(west, 'bo', 'away'),
@@ -131,11 +126,7 @@ describe('hongyan migrate', { concurrency: 3 }, () => {
   }
 
   test('users and back ends treat imported messages like others, also by their old ids', async (t) => {
-    const {
-      node,
-      node: { backend },
-      users,
-    } = await start(t);
+    const { node, backend, users } = await start(t);
     const [ann, bo] = [await users.connect(node, 'ann'), await users.connect(node, 'bo')];
     const lines = ['A-1', 'A-2', 'A-3', 'A-4'].map((id, n) => line(id, NOW - 30 * DAY + n));
     await migrate(node, 'messages', file(node, lines));
@@ -213,11 +204,7 @@ describe('hongyan migrate', { concurrency: 3 }, () => {
   });
 
   test('dismissals during an import hold, and so does the recall of an erased administrator', async (t) => {
-    const {
-      node,
-      node: { backend },
-      users,
-    } = await start(t);
+    const { node, backend, users } = await start(t);
     const ids = Array.from({ length: 300 }, (_, n) => `g${n}`);
     await backend.token('bo');
     let isRunning = true;
@@ -268,10 +255,7 @@ describe('hongyan migrate', { concurrency: 3 }, () => {
   });
 
   test('old tokens work until they end like ours, and nothing that was removed returns', async (t) => {
-    const {
-      node,
-      node: { backend },
-    } = await start(t);
+    const { node, backend } = await start(t);
     const tokens = Object.fromEntries(['ann', 'bo', 'cy', 'di'].map((id) => [id, oldToken()]));
     const second = `MARK-${oldToken()}`;
     const table = file(node, [

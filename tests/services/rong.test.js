@@ -7,6 +7,7 @@ import { ulid } from '../../sdk/js/ulid.js';
 import { open } from '../support/frame-client.js';
 import { binary } from '../support/node-process.js';
 import { RealNode } from '../support/real-node.js';
+import { createGroup } from '../support/server-api.js';
 import { until } from '../support/wait.js';
 import { RongClient, decode, encode, toMessage } from './support/rong-client.js';
 
@@ -166,11 +167,7 @@ test('a client that ignores a notice gets it again, and can send before it pulls
 });
 
 test('thousands of messages of a group arrive in order, whether the client was away or slow', async () => {
-  await node.api('group/create', [
-    ['groupId', 'crowd'],
-    ['groupName', 'Crowd'],
-    ...['jo', 'away', 'slow'].map((user) => ['userId', user]),
-  ]);
+  await createGroup(node, 'crowd', 'Crowd', ['jo', 'away', 'slow']);
   const [sender, away, slow] = [await connect('jo'), await connect('away'), await connect('slow')];
   await away.close();
   slow.pulls = false;

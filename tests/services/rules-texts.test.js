@@ -30,10 +30,7 @@ async function scene(t, node) {
 
 describe('the rules for texts', { concurrency: true }, () => {
   test('apply sensitive words to every text, and show the sender what was delivered', async (t) => {
-    const {
-      node,
-      node: { backend },
-    } = await start(t);
+    const { node, backend } = await start(t);
     await backend.call('sensitiveword/batch/add', { words: [{ word: 'darn', replaceWord: '***' }] });
     for (const word of ['casino', '13800138000']) await backend.call('sensitiveword/add', { word });
     const { ann, bo, id, target, requests } = await scene(t, node);
@@ -110,11 +107,7 @@ describe('the rules for texts', { concurrency: true }, () => {
   });
 
   test('drop a text whose writer is banned or erased while before_send checks it', async (t) => {
-    const {
-      node,
-      node: { backend },
-      receiver,
-    } = await start(t, { hooks: ['before_send'] });
+    const { node, backend, receiver } = await start(t, { hooks: ['before_send'] });
     receiver.answer = () => ({ pass: 1 });
     node.configure({ ...receiver.hooks('before_send'), before_send_texts: true });
     const bo = await device(t, node, 'bo');
@@ -184,10 +177,7 @@ describe('the rules for texts', { concurrency: true }, () => {
   });
 
   test('leave no name of a user who renames a discussion during the erasure', async (t) => {
-    const {
-      node,
-      node: { backend },
-    } = await start(t);
+    const { node, backend } = await start(t);
     const bo = await device(t, node, 'bo');
     for (const userId of ['u1', 'u2', 'u3', 'u4', 'u5', 'u6']) {
       const writer = await device(t, node, userId);
@@ -208,10 +198,7 @@ describe('the rules for texts', { concurrency: true }, () => {
   });
 
   test('apply blocks, white lists and mutes to invitations', async (t) => {
-    const {
-      node,
-      node: { backend },
-    } = await start(t);
+    const { node, backend } = await start(t);
     const [ann, bo] = [await device(t, node, 'ann'), await device(t, node, 'bo')];
     const { target } = await ann.ok({ t: 'group_create', name: 'Alone', users: [] });
     const cannotInvite = async (user, code) => {
@@ -231,10 +218,7 @@ describe('the rules for texts', { concurrency: true }, () => {
   });
 
   test('apply a mute in all groups to discussions', async (t) => {
-    const {
-      node,
-      node: { backend },
-    } = await start(t);
+    const { node, backend } = await start(t);
     const { ann, target } = await scene(t, node);
     await ann.ok(say(to(target, 2), 'before'));
     await backend.call('group/user/gag/add', { userId: 'ann', minute: 5 });
@@ -252,10 +236,7 @@ describe('the rules for texts', { concurrency: true }, () => {
   });
 
   test('tell notices of the server from those of clients, which can neither edit nor recall them', async (t) => {
-    const {
-      node,
-      node: { backend },
-    } = await start(t);
+    const { node, backend } = await start(t);
     const { ann, bo, target } = await scene(t, node);
     const [discussion, content] = [to(target, 2), { operation: 'Bulletin', operatorUserId: 'boss' }];
     await ann.ok(say(discussion, '', { type: 'RC:GrpNtf', content }));
@@ -302,10 +283,7 @@ describe('the rules for texts', { concurrency: true }, () => {
   });
 
   test('let the back end lock a message that it sends or edits', async (t) => {
-    const {
-      node,
-      node: { backend },
-    } = await start(t);
+    const { node, backend } = await start(t);
     const [ann, bo] = [await device(t, node, 'ann'), await device(t, node, 'bo')];
     const paid = await backend.send('ann', 'bo', 'paid 5', { isIncludeSender: 1, locked: 1, pushContent: 'Paid' });
     const free = await backend.send('ann', 'bo', 'free', { isIncludeSender: 1 });

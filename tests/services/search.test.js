@@ -6,6 +6,7 @@ import { Cluster } from '../support/cluster.js';
 import { open } from '../support/frame-client.js';
 import { binary } from '../support/node-process.js';
 import { text } from '../support/sdk-client.js';
+import { createGroup } from '../support/server-api.js';
 import { until } from '../support/wait.js';
 import { SearchNode } from './support/search.js';
 import { Users } from './support/users.js';
@@ -97,12 +98,7 @@ describe('search', { concurrency: 2 }, () => {
 
   it('filters by sender, conversation, time and class', async (context) => {
     const node = await SearchNode.start(context);
-    await node.api('group/create', [
-      ['groupId', 'g'],
-      ['groupName', 'g'],
-      ['userId', 'ann'],
-      ['userId', 'bo'],
-    ]);
+    await createGroup(node, 'g', 'g', ['ann', 'bo']);
     const [ann, bo] = [await node.user('ann'), await node.user('bo')];
     await ann.send(text('plan 1'));
     const second = await bo.send(text('plan 2', 'ann'));
@@ -151,12 +147,7 @@ describe('search', { concurrency: 2 }, () => {
 
   it('shows only what the history shows', async (context) => {
     const node = await SearchNode.start(context);
-    await node.api('group/create', [
-      ['groupId', 'g'],
-      ['groupName', 'g'],
-      ['userId', 'ann'],
-      ['userId', 'bo'],
-    ]);
+    await createGroup(node, 'g', 'g', ['ann', 'bo']);
     const [ann, bo, cy] = [await node.user('ann'), await node.user('bo'), await node.user('cy')];
     const member = (what) => node.api(`group/${what}`, { groupId: 'g', groupName: 'g', userId: 'cy' });
     await ann.send(text('x cleared'));
@@ -209,13 +200,7 @@ describe('search', { concurrency: 2 }, () => {
   it('covers all groups of a user who is in many', async (context) => {
     const node = await SearchNode.start(context);
     const names = Array.from({ length: 120 }, (_, n) => `g${n}`);
-    const create = (groupId, n) =>
-      node.api('group/create', [
-        ['groupId', groupId],
-        ['groupName', groupId],
-        ['userId', 'bo'],
-        ['userId', n % 6 ? 'ann' : 'cy'],
-      ]);
+    const create = (groupId, n) => createGroup(node, groupId, groupId, ['bo', n % 6 ? 'ann' : 'cy']);
     await Promise.all(names.map(create));
     const [ann, bo] = [await node.user('ann'), await node.user('bo')];
     await Promise.all(names.map((name, n) => bo.send(group(n < 3 ? `rare ${n}` : 'common', name))));

@@ -17,11 +17,10 @@ import { absent } from './support/push.js';
 
 test('two nodes share a database', { skip: needs('postgres') }, async (t) => {
   let database;
-  const {
-    nodes: [east, west],
-    service,
-    users,
-  } = await start(t, { count: 2, settings: async () => ({ 'store.url': (database = await postgres(t)) }) });
+  const { east, west, service, users } = await start(t, {
+    count: 2,
+    settings: async () => ({ 'store.url': (database = await postgres(t)) }),
+  });
   const [one, other] = [east.backend, west.backend];
   const [ann, bo] = [await users.connect(east, 'ann'), await users.connect(west, 'bo')];
   const dumped = () => marksInDump(database);

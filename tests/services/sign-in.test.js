@@ -4,18 +4,18 @@
  */
 
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { levelReached } from '../support/admin.js';
 import { open } from '../support/frame-client.js';
-import { binary } from '../support/node-process.js';
+import { binary, runCommand } from '../support/node-process.js';
 import { environment } from '../support/real-node.js';
 import { Regions } from '../support/regions.js';
 import { until } from '../support/wait.js';
 import { Backend } from './support/backend.js';
+import { accept, post } from './support/devices.js';
 import { PNG, variables } from './support/files.js';
 import { Machine } from './support/machine.js';
 
@@ -35,26 +35,13 @@ after(async () => {
   await cluster.stop();
 });
 
-function run(...words) {
-  const flags = ['--data', join(cluster.directory, 'east'), '--listen', new URL(east.url).host];
-  return new Promise((done) => {
-    execFile(binary, [...words, ...flags], { env: environment }, (error, out, err) =>
-      done({ code: error?.code ?? 0, out: out.trim(), err }),
-    );
-  });
-}
+const run = (...words) => runCommand([...words, '--data', east.data, '--listen', new URL(east.url).host], environment);
 
 async function invite(user, ...more) {
   const { code, out, err } = await run('invite', '--user', user, ...more);
   assert.equal(code, 0, err);
-  return out.split('#invite=')[1];
+  return out.trim().split('#invite=')[1];
 }
-
-async function post(node, path, body) {
-  return (await fetch(`${node.url}/v1/${path}`, { method: 'POST', body: JSON.stringify(body) })).json();
-}
-
-const accept = (node, invitation, key = randomUUID()) => post(node, 'sign-in/accept', { invitation, key });
 
 async function hello(node, token) {
   const { first, close } = await open(node.url, { token });
@@ -64,7 +51,7 @@ async function hello(node, token) {
 
 test('an invitation is read any number of times, and used once among all nodes', async () => {
   const { out } = await run('invite', '--user', 'ann', '--name', '安 & Ann', '--url', 'https://Example.com/im/');
-  const [, invitation] = /^https:\/\/example.com\/im\/#invite=([\w-]+)$/.exec(out);
+  const [, invitation] = /^https:\/\/example.com\/im\/#invite=([\w-]+)$/.exec(out.trim());
   for (const node of [east, west])
     await until(async () => (await post(node, 'sign-in/invitation', { invitation })).name === '安 & Ann', 'the name');
   assert.equal((await hello(east, invitation)).code, 'bad_token');

@@ -5,6 +5,7 @@ import { after, before, describe, test } from 'node:test';
 import { levelReached } from '../support/admin.js';
 import { Cluster } from '../support/cluster.js';
 import { binary } from '../support/node-process.js';
+import { createGroup } from '../support/server-api.js';
 import { until } from '../support/wait.js';
 import { Users, oldClient } from './support/users.js';
 import { device, messages, say, to } from './support/wire.js';
@@ -45,11 +46,7 @@ async function open(node, targetId, conversationType = '1', more = {}) {
 }
 
 test('a back end streams through any node; readers see the text grow, and others get one message', async () => {
-  await east.api('group/create', [
-    ['groupId', 'g1'],
-    ['groupName', 'g1'],
-    ...['bo1', 'cy1', 'di1'].map((user) => ['userId', user]),
-  ]);
+  await createGroup(east, 'g1', 'g1', ['bo1', 'cy1', 'di1']);
   const [bo, outsider, old] = [
     await users.connect(west, 'bo1'),
     await users.connect(west, 'eve1'),

@@ -1,14 +1,14 @@
 /** Export, erasure, purge and `hongyan why`, with three real nodes. */
 
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { job, levelReached } from '../support/admin.js';
 import { Cluster } from '../support/cluster.js';
 import { binary } from '../support/node-process.js';
-import { environment, RealNode } from '../support/real-node.js';
+import { RealNode } from '../support/real-node.js';
 import { text } from '../support/sdk-client.js';
+import { createGroup, publishText } from '../support/server-api.js';
 import { until } from '../support/wait.js';
 import { marksBelow as marks } from './support/features.js';
 import { Users } from './support/users.js';
@@ -29,34 +29,15 @@ after(async () => {
   await cluster.stop();
 });
 
-function hongyan(node, ...words) {
-  const flags = ['--data', join(cluster.directory, node.name), '--admin-listen', `127.0.0.1:${node.adminPort}`];
-  return new Promise((resolve) => {
-    execFile(binary, [...words, ...flags], { env: environment }, (error, out, err) =>
-      resolve({ code: error?.code ?? 0, out, err }),
-    );
-  });
-}
-
 const history = async (client, kind, target) => (await client.history(kind, target)).messages;
 const texts = async (...values) => (await history(...values)).map((message) => message.content.content);
 
 test('a user is exported, then erased from three nodes, one of which was down', async () => {
-  await east.api('group/create', [
-    ['groupId', 'g'],
-    ['groupName', 'g'],
-    ['userId', 'ann'],
-    ['userId', 'bo'],
-  ]);
+  await createGroup(east, 'g', 'g', ['ann', 'bo']);
   const [ann, bo] = [await users.connect(east, 'ann'), await users.connect(west, 'bo')];
   const token = await east.token('ann');
   await east.api('group/remarks/set', { userId: 'ann', groupId: 'g', remark: 'MARK-remark.' });
-  await east.api('message/system/publish', {
-    fromUserId: 'shop',
-    toUserId: 'ann',
-    objectName: 'RC:TxtMsg',
-    content: '{"content":"MARK-system."}',
-  });
+  await publishText(east, 'system', 'shop', 'ann', 'MARK-system.');
   await ann.edit(await ann.send(text('MARK-private.', 'bo', { push: { text: 'MARK-push.', data: 'MARK-payload.' } })), {
     content: 'MARK-edit.',
   });
@@ -77,7 +58,7 @@ test('a user is exported, then erased from three nodes, one of which was down', 
     name: 'MARK-name.',
     portraitUri: 'https://example.com/MARK-portrait.png',
   });
-  const exported = (await hongyan(east, 'user', 'export', '--user', 'ann')).out
+  const exported = (await east.command('user', 'export', '--user', 'ann')).out
     .trim()
     .split('\n')
     .map((line) => JSON.parse(line));
@@ -112,8 +93,8 @@ test('a user is exported, then erased from three nodes, one of which was down', 
   assert.equal(marks(join(cluster.directory, 'south')).includes('unreplicated'), true);
 
   await until(() => ann.state === 'connected');
-  assert.equal((await hongyan(east, 'user', 'erase', '--user', 'ann')).code, 2);
-  assert.equal((await hongyan(east, 'user', 'erase', '--user', 'ann', '--yes')).code, 0);
+  assert.equal((await east.command('user', 'erase', '--user', 'ann')).code, 2);
+  assert.equal((await east.command('user', 'erase', '--user', 'ann', '--yes')).code, 0);
   await until(() => ann.state === 'closed');
   await assert.rejects(ann.connect(token), { code: 'token_expired' });
   await until(async () => (await texts(bo, 3, 'g')).length === 0);
@@ -123,7 +104,7 @@ test('a user is exported, then erased from three nodes, one of which was down', 
   );
   await until(async () => (await bo.members(3, 'g')).total === 1);
   assert.equal((await fetch(url)).status, 410);
-  const partial = await hongyan(east, 'purge');
+  const partial = await east.command('purge');
   assert.equal(partial.code, 1);
   assert.match(partial.err, /east: purged[^]*west: purged[^]*not linked/);
 
@@ -132,9 +113,9 @@ test('a user is exported, then erased from three nodes, one of which was down', 
   await (await users.connect(south, 'di')).send(text('after the old ones', 'bo'));
   await until(() => bo.texts().includes('after the old ones'));
   assert.ok(!bo.texts().includes('MARK-unreplicated.'));
-  const purged = await hongyan(west, 'purge');
+  const purged = await west.command('purge');
   assert.equal(purged.code, 0, purged.err);
-  assert.equal((await hongyan(south, 'backup', join(cluster.directory, 'backup'))).code, 0);
+  assert.equal((await south.command('backup', join(cluster.directory, 'backup'))).code, 0);
   for (const name of ['east', 'west', 'south', 'backup'])
     assert.deepEqual(marks(join(cluster.directory, name)), ['kept'], name);
 
@@ -174,16 +155,11 @@ test('expired messages leave the files by themselves', async () => {
 });
 
 test('why names nodes, devices, read state and refusals, but no content', async () => {
-  await east.api('group/create', [
-    ['groupId', 'w'],
-    ['groupName', 'w'],
-    ['userId', 'eve'],
-    ['userId', 'fay'],
-  ]);
+  await createGroup(east, 'w', 'w', ['eve', 'fay']);
   const [eve, fay] = [await users.connect(east, 'eve', 'laptop'), await users.connect(west, 'fay', 'tablet')];
   const sent = await eve.send(text('secret words', 'fay'));
   await until(() => fay.texts().length === 1);
-  const why = async (...words) => (await hongyan(south, 'why', ...words)).out;
+  const why = async (...words) => (await south.command('why', ...words)).out;
   const report = await until(async () => /south has it/.test(await why(sent.id)) && why(sent.id));
   for (const line of [
     /from eve to the user fay/,
@@ -204,7 +180,7 @@ test('why names nodes, devices, read state and refusals, but no content', async 
     await assert.rejects(eve.send({ ...text('secret', 'other'), kind: 3 }), { code: 'not_member' });
   assert.match(await why('--user', 'eve'), /refused on east: .* 3×: not_member: the user is not a member of other/);
   assert.match(await why('01KBK3YZP8W2Q5T7M9RXA4C6EH'), /east does not have it[^]*A broadcast has another id/);
-  assert.match((await hongyan(south, 'why', 'nonsense')).err, /is not a ULID.* no imported message/);
+  assert.match((await south.command('why', 'nonsense')).err, /is not a ULID.* no imported message/);
   assert.equal((await fetch(`${south.admin}/commands/why`, { method: 'POST', body: 'user=eve' })).status, 403);
 
   await west.kill();
@@ -212,6 +188,6 @@ test('why names nodes, devices, read state and refusals, but no content', async 
   assert.match(await why(inGroup.id), /west does not answer/);
   assert.match(await why('--user', 'gil'), /no device is connected on the nodes that answer/);
   assert.match(await why('01KBK3YZP8W2Q5T7M9RXA4C6EH'), /A node that does not answer may have it/);
-  assert.match((await hongyan(south, 'why', '--from', 'hal')).err, /unknown user "hal".* may know the user: west/);
+  assert.match((await south.command('why', '--from', 'hal')).err, /unknown user "hal".* may know the user: west/);
   await west.start();
 });

@@ -3,22 +3,10 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Nodes } from '../support/configured-nodes.js';
 import { text } from '../support/sdk-client.js';
+import { createGroup } from '../support/server-api.js';
 import { until } from '../support/wait.js';
-import { Users } from './support/users.js';
-import { Receiver } from './support/webhooks.js';
-
-async function setUp(t, names, more) {
-  const [receiver, nodes, users] = [await new Receiver().start(), new Nodes(), new Users()];
-  t.after(async () => {
-    await users.disconnect();
-    await nodes.remove();
-    receiver.stop();
-  });
-  const [node] = await nodes.start(1, { ...receiver.hooks(...names), ...more });
-  return { receiver, node, connect: (name) => users.connect(node, name) };
-}
+import { setUp } from './support/webhooks.js';
 
 describe('receivers', { concurrency: true }, () => {
   test('all webhooks have the configured headers, which the log does not show', async (t) => {
@@ -50,13 +38,7 @@ describe('receivers', { concurrency: true }, () => {
   test('with lists = brackets, the receivers of a directed message are one field', async (t) => {
     const { receiver, node, connect } = await setUp(t, ['messages', 'before_send'], { lists: 'brackets' });
     receiver.answer = () => ({ pass: 1 });
-    await node.api('group/create', [
-      ['userId', 'ann'],
-      ['userId', '543'],
-      ['userId', '567'],
-      ['groupId', 'club'],
-      ['groupName', 'Club'],
-    ]);
+    await createGroup(node, 'club', 'Club', ['ann', '543', '567']);
     const ann = await connect('ann');
     await ann.send(text('directed', 'club', { kind: 3, to: ['543', '567'] }));
     await ann.send(text('for all', 'club', { kind: 3 }));

@@ -10,26 +10,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { Webhook } from 'standardwebhooks';
 import { positionsSaved, settled } from '../support/admin.js';
-import { Nodes } from '../support/configured-nodes.js';
 import { freePort } from '../support/ports.js';
 import { text } from '../support/sdk-client.js';
-import { KEY, SECRET } from '../support/server-api.js';
+import { KEY, SECRET, createGroup } from '../support/server-api.js';
 import { isRecent } from '../support/time.js';
 import { until } from '../support/wait.js';
 import { RongClient } from './support/rong-client.js';
-import { Users, oldClient } from './support/users.js';
-import { Receiver, never } from './support/webhooks.js';
-
-async function setUp(t, names, more = {}, settings = {}) {
-  const [receiver, nodes, users] = [await new Receiver().start(), new Nodes(), new Users()];
-  t.after(async () => {
-    await users.disconnect();
-    await nodes.remove();
-    receiver.stop();
-  });
-  const [node] = await nodes.start(1, { ...receiver.hooks(...names), ...more }, settings);
-  return { receiver, node, connect: (name, device) => users.connect(node, name, device) };
-}
+import { oldClient } from './support/users.js';
+import { never, setUp } from './support/webhooks.js';
 
 const numbers = (count) => Array.from({ length: count }, (_, n) => `${n}`);
 const outcome = (sent) =>
@@ -95,13 +83,7 @@ describe('webhooks', { concurrency: 4 }, () => {
 
   test("messages have RongCloud's fields, and an idle node writes nothing", async (t) => {
     const { receiver, node, connect } = await setUp(t, ['messages']);
-    await node.api('group/create', [
-      ['userId', 'ann'],
-      ['userId', 'bo'],
-      ['userId', 'cy'],
-      ['groupId', 'club'],
-      ['groupName', 'Club'],
-    ]);
+    await createGroup(node, 'club', 'Club', ['ann', 'bo', 'cy']);
     const ann = await connect('ann');
     const { id } = await ann.send(text('雁 & a=b'));
     await ann.send({ kind: 1, target: 'bo', type: 'RC:TypSts', content: {} });

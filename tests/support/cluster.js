@@ -3,7 +3,7 @@
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { issueCertificates, meshSettings, setFlags } from './node-process.js';
+import { issueCertificates, meshSettings, runCommand, setFlags } from './node-process.js';
 import { freePort } from './ports.js';
 import { LocalNode, environment } from './real-node.js';
 import { until } from './wait.js';
@@ -88,5 +88,10 @@ class ClusterNode extends LocalNode {
     mkdirSync(this.data, { recursive: true });
     this.launch(cluster.binary, flags, { env: { ...environment, ...cluster.settings } });
     await this.ready(this.admin);
+  }
+
+  /** Runs a command for this node. @param {...string} words */
+  command(...words) {
+    return runCommand([...words, '--data', this.data, '--admin-listen', new URL(this.admin).host], environment);
   }
 }

@@ -11,7 +11,7 @@ import { levelReached } from './admin.js';
 import { KEEP_ALIVE, binary, issueCertificates, meshSettings, setFlags } from './node-process.js';
 import { freePort } from './ports.js';
 import { LocalNode } from './real-node.js';
-import { KEY, SECRET } from './server-api.js';
+import { KEY, SECRET, publishText } from './server-api.js';
 import { until } from './wait.js';
 
 const NAMES = ['east', 'west', 'north'];
@@ -148,8 +148,7 @@ class ConfiguredNode extends LocalNode {
 
   /** Sends a text through the server API, and returns its id. */
   async publish(fromUserId, toUserId, content) {
-    const message = { fromUserId, toUserId, objectName: 'RC:TxtMsg', content: JSON.stringify({ content }) };
-    const { messageUIDs } = await this.api('message/private/publish', message);
+    const { messageUIDs } = await publishText(this, 'private', fromUserId, toUserId, content);
     return messageUIDs[0].messageUID;
   }
 }

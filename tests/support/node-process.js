@@ -4,7 +4,7 @@
  */
 
 import assert from 'node:assert/strict';
-import { execFileSync, spawn } from 'node:child_process';
+import { execFile, execFileSync, spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { clearTimeout, setTimeout } from 'node:timers';
@@ -23,6 +23,21 @@ export const KEEP_ALIVE = 300;
 
 /** The flags for settings such as `{ 'mesh.listen': … }`. */
 export const setFlags = (settings) => Object.entries(settings).flatMap(([key, value]) => ['--set', `${key}=${value}`]);
+
+/**
+ * Runs a command of the program under test. `text` is its output, followed by its errors.
+ *
+ * @param {string[]} words
+ * @param {NodeJS.ProcessEnv} env
+ * @returns {Promise<{code: number | string, out: string, err: string, text: string}>}
+ */
+export function runCommand(words, env) {
+  return new Promise((done) => {
+    execFile(binary, words, { env }, (error, out, err) =>
+      done({ code: error ? (error.code ?? `${error.signal}`) : 0, out, err, text: out + err }),
+    );
+  });
+}
 
 /** Creates an authority, and a certificate for each node. */
 export function issueCertificates(program, directory, names) {

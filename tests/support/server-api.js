@@ -39,3 +39,33 @@ export async function call(node, path, body) {
   assert.equal(answer.code, 200, JSON.stringify(answer));
   return answer;
 }
+
+/**
+ * @param {{api: Function}} server a node, or anything else with its `api`
+ * @param {string} groupId
+ * @param {string} groupName
+ * @param {string[]} members
+ */
+export function createGroup(server, groupId, groupName, members) {
+  return server.api('group/create', [
+    ['groupId', groupId],
+    ['groupName', groupName],
+    ...members.map((user) => ['userId', user]),
+  ]);
+}
+
+/**
+ * Sends a text message.
+ *
+ * @param {{api: Function}} server a node, or anything else with its `api`
+ * @param {'private' | 'system' | 'group'} kind
+ * @param {string} fromUserId
+ * @param {string} to
+ * @param {string} content
+ * @param {object} [more] further fields
+ */
+export function publishText(server, kind, fromUserId, to, content, more) {
+  const receiver = kind === 'group' ? { toGroupId: to } : { toUserId: to };
+  const message = { fromUserId, ...receiver, objectName: 'RC:TxtMsg', content: JSON.stringify({ content }) };
+  return server.api(`message/${kind}/publish`, { ...message, ...more });
+}

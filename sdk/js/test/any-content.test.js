@@ -31,8 +31,7 @@ function framesAbout(n, any) {
 
 test('the session delivers any content unchanged, and its amendments apply', () =>
   forSeeds(40, (random) => {
-    const harness = new SessionHarness();
-    harness.connect();
+    const harness = SessionHarness.connected();
     const any = anyJson(random);
     const frames = [1, 2, 3, 4, 5].flatMap((n) => framesAbout(n, any));
     harness.push('C1', ...JSON.parse(JSON.stringify(frames)));

@@ -258,8 +258,7 @@ test('an invitation is repeated with its id, and not after the user has been tol
 });
 
 test('the session never keeps a request of a call for a later connection', () => {
-  const harness = new SessionHarness();
-  harness.connect({ calls: { ring: 60 } });
+  const harness = SessionHarness.connected({}, { calls: { ring: 60 } });
   assert.deepEqual(harness.session.calls, { ring: 60 });
   harness.input('request', { key: 1, frame: { t: 'call' } });
   harness.lose();

@@ -45,8 +45,7 @@ test('texts that are not cursors are recognised', () => {
 
 describe('in a session', () => {
   const connected = () => {
-    const harness = new SessionHarness();
-    harness.connect();
+    const harness = SessionHarness.connected();
     harness.push(large());
     return harness;
   };

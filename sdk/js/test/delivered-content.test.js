@@ -9,8 +9,7 @@ import { ask, rongPages } from './support/rong-pages.js';
 import { entry, SessionHarness, transmitted } from './support/session-harness.js';
 
 test('messages have the origin and the lock of their frames', () => {
-  const harness = new SessionHarness();
-  harness.connect();
+  const harness = SessionHarness.connected();
   harness.push('C1', entry(1, { origin: 'server', locked: true }), entry(2, { origin: 'client' }), entry(3));
   assert.deepEqual(
     harness.events('message').map(({ origin, locked }) => [origin, locked]),
@@ -23,8 +22,7 @@ test('messages have the origin and the lock of their frames', () => {
 });
 
 test('an edit that locks a message does so on the device', () => {
-  const harness = new SessionHarness();
-  harness.connect();
+  const harness = SessionHarness.connected();
   harness.push('C1', entry(1));
   const [message] = harness.events('message');
   const { kind, target, id } = message;
@@ -36,8 +34,7 @@ test('an edit that locks a message does so on the device', () => {
 });
 
 test('an id that is used in two conversations is two messages, each with its own amendments', () => {
-  const harness = new SessionHarness();
-  harness.connect();
+  const harness = SessionHarness.connected();
   const inGroup = entry(1, { kind: 3, to: 'club' });
   const edit = (kind, target, at) => ({
     t: 'amend',
@@ -61,8 +58,7 @@ test('an id that is used in two conversations is two messages, each with its own
 });
 
 test('the result of a send has the content that the server has delivered', () => {
-  const harness = new SessionHarness();
-  harness.connect();
+  const harness = SessionHarness.connected();
   const send = (key, fields) => {
     const [{ r }] = transmitted(harness.send(key), 'send');
     harness.frames({ t: 'ok', r, id: `M${r}`, at: r, ...fields });

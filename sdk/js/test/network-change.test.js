@@ -12,8 +12,7 @@ const closed = (effects) => all(effects, 'close').map(({ conn }) => conn);
 
 /** A session whose message has no answer. `first` is its connection. */
 function waiting(options, message) {
-  const harness = new SessionHarness(options);
-  harness.connect();
+  const harness = SessionHarness.connected(options);
   const [sent] = transmitted(harness.send('hi', message), 'send');
   return { harness, sent, first: harness.conn };
 }

@@ -106,11 +106,7 @@ describe('connect with another token', () => {
 describe('a session with getToken', () => {
   const calls = (harness) => harness.effects.filter((effect) => effect.do === 'getToken').length;
 
-  function connected() {
-    const harness = new SessionHarness({ getToken: true });
-    harness.connect();
-    return harness;
-  }
+  const connected = () => SessionHarness.connected({ getToken: true });
 
   /** Passes a token, and returns the `hello` with it. */
   function supply(harness, token) {

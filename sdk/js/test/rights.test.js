@@ -9,11 +9,7 @@ import { SessionHarness, texts, transmitted } from './support/session-harness.js
 
 const PUBLIC = { public: true, reports: true, forbidden: ['lookup'] };
 
-function connected(fields) {
-  const harness = new SessionHarness();
-  harness.connect(fields);
-  return harness;
-}
+const connected = (fields) => SessionHarness.connected({}, fields);
 
 const inShow = (id, more) => ({ id, kind: 4, from: 'eve', to: 'show', type: 'RC:TxtMsg', at: 1, content: {}, ...more });
 
@@ -63,8 +59,7 @@ test('a refusal has the reason of the back end, and never takes the text of the 
 
 test('a message that waits for the rate of a policy arrives, although its id gets too old again and again', () => {
   // Over polling, the ids stay longer. waiting.test.js has that case.
-  const harness = new SessionHarness({ transports: ['ws'] });
-  harness.connect();
+  const harness = SessionHarness.connected({ transports: ['ws'] });
   const reconnect = () => {
     const lost = harness.conn;
     while (harness.conn === lost) harness.pass(100);

@@ -7,11 +7,7 @@ import { SessionHarness, transmitted } from './support/session-harness.js';
 
 const PHOTO = { content: { content: 'x'.repeat(100_000) } };
 
-const connected = (welcome) => {
-  const harness = new SessionHarness();
-  harness.connect(welcome);
-  return harness;
-};
+const connected = (welcome) => SessionHarness.connected({}, welcome);
 
 const request = (harness, key = 1, more = {}) =>
   harness.input('request', { key, frame: { t: 'history', kind: 1, target: 'bo', ...more } });

@@ -9,11 +9,7 @@ import { SessionHarness, texts, transmitted } from './support/session-harness.js
 const ROOM = { kind: 4, target: 'live' };
 const TYPING = { type: 'RC:TypSts' };
 
-function connected(options) {
-  const harness = new SessionHarness(options);
-  harness.connect();
-  return harness;
-}
+const { connected } = SessionHarness;
 
 const sends = (effects) => transmitted(effects, 'send');
 const sendAll = (harness, keys, more) => keys.flatMap((key) => sends(harness.send(key, more)));

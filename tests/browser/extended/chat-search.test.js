@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';
 import { client, text } from '../../support/sdk-client.js';
+import { createGroup } from '../../support/server-api.js';
 import { until } from '../../support/wait.js';
 import { holds, inspect, useChatPage } from '../support/chat-page.js';
 import { it } from '../support/it.js';
@@ -71,11 +72,7 @@ describe('the search of the chat page', () => {
 
   it('filters by chat, sender and date, and pages', async (context) => {
     const [di, ed] = [await sender(context, 'di', 'Di'), await sender(context, 'ed', 'Ed')];
-    await Person.server.api('group/create', [
-      ['groupId', 'club'],
-      ['groupName', 'Sailing club'],
-      ...['cy', 'di', 'ed'].map((id) => ['userId', id]),
-    ]);
+    await createGroup(Person.server, 'club', 'Sailing club', ['cy', 'di', 'ed']);
     for (let n = 0; n < 33; n++) await di.send(text(`boat ${n}`, 'club', { kind: 3 }));
     await ed.send(text('my boat is red', 'club', { kind: 3 }));
     await ed.send(text('a private boat', 'cy'));

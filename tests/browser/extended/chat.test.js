@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';
+import { publishText } from '../../support/server-api.js';
 import { useChatPage } from '../support/chat-page.js';
 import { withStoppedClock } from '../support/clock.js';
 import { it } from '../support/it.js';
@@ -189,13 +190,7 @@ describe('the chat page', () => {
 
   it('opens a chat whose row changes during the click', async () => {
     const ann = await loginWithClock('Pressing');
-    const write = (content) =>
-      Person.server.api('message/private/publish', {
-        fromUserId: 'writer',
-        toUserId: 'pressing',
-        objectName: 'RC:TxtMsg',
-        content: JSON.stringify({ content }),
-      });
+    const write = (content) => publishText(Person.server, 'private', 'writer', 'pressing', content);
     // The message arrives during the press, and the page gets the time to draw it.
     const writeDuringPress = (content, press, release) =>
       withStoppedClock(ann.page, async () => {

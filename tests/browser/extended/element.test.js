@@ -4,8 +4,9 @@ import assert from 'node:assert/strict';
 import { describe } from 'node:test';
 import { PATIENCE } from '../../../web/service/connection.js';
 import { text } from '../../support/sdk-client.js';
+import { publishText } from '../../support/server-api.js';
 import { until } from '../../support/wait.js';
-import { act, connect, publish, useChatPage } from '../support/chat-page.js';
+import { act, connect, publish, token, useChatPage } from '../support/chat-page.js';
 import { it } from '../support/it.js';
 import { Person } from '../support/person.js';
 import { Server } from '../support/server.js';
@@ -13,7 +14,6 @@ import { Visitor } from '../support/site.js';
 
 useChatPage();
 
-const token = (user) => Person.server.token(user, user[0].toUpperCase() + user.slice(1));
 const isOnline = async (userId) => (await Person.server.api('user/checkOnline', { userId })).status === '1';
 
 describe('the element', () => {
@@ -228,12 +228,7 @@ describe('the element', () => {
     await late.event('ready');
     await late.page.getByText('This chat is not available.').first().waitFor();
     await Person.server.api('group/join', { userId: 'late', groupId: 'club', groupName: 'Club' });
-    await Person.server.api('message/group/publish', {
-      fromUserId: 'early',
-      toGroupId: 'club',
-      objectName: 'RC:TxtMsg',
-      content: '{"content":"welcome"}',
-    });
+    await publishText(Person.server, 'group', 'early', 'club', 'welcome');
     await late.say('thanks');
     await late.marked('thanks', 'Sent');
   });

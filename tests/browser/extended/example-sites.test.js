@@ -15,6 +15,7 @@ import { ExampleSite, claimsOf } from '../support/example-site.js';
 import { it } from '../support/it.js';
 import { END, mockModel } from '../support/mock-model.js';
 import { PHONE, Person } from '../support/person.js';
+import { choose } from '../support/public.js';
 
 const GROUP = 3;
 
@@ -204,11 +205,6 @@ describe('the help desk', () => {
 
   const hasMembers = (desk, ticket, members) =>
     until(passes(async () => assert.deepEqual(await membersOf(desk, ticket), members)));
-
-  async function choose({ page }, name) {
-    await page.locator('#options').click();
-    await page.getByRole('menuitem', { name }).click();
-  }
 
   /** A visitor without a browser writes. Returns the visitor's session, client and ticket. */
   async function ask(t, desk, question) {

@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';
+import { publishText } from '../../support/server-api.js';
 import { createGroup, login, useDiscussions } from '../support/discussions.js';
 import { it } from '../support/it.js';
 import { Person } from '../support/person.js';
@@ -35,12 +36,7 @@ describe('groups on the chat page', () => {
     const [ann] = await login('Lotte');
     const group = { groupId: 'yoga', groupName: 'Yoga' };
     await Person.server.api('group/create', { ...group, userId: 'lotte' });
-    await Person.server.api('message/group/publish', {
-      fromUserId: 'coach',
-      toGroupId: 'yoga',
-      objectName: 'RC:TxtMsg',
-      content: '{"content":"Welcome"}',
-    });
+    await publishText(Person.server, 'group', 'coach', 'yoga', 'Welcome');
     await ann.open('Yoga');
     await ann.page.locator('#peer-name button').click();
     const info = ann.page.getByRole('dialog', { name: 'Group info' });

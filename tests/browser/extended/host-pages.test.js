@@ -6,7 +6,7 @@ import { describe, test } from 'node:test';
 import { isReactive, ref } from '@vue/reactivity';
 import { Phone } from '../../../sdk/js/test/support/phone.js';
 import { startUniApp } from '../../../sdk/js/test/support/platform-apis.js';
-import { publish, useChatPage } from '../support/chat-page.js';
+import { publish, say, useChatPage } from '../support/chat-page.js';
 import { it } from '../support/it.js';
 import { Person, PHONE } from '../support/person.js';
 import { Visitor } from '../support/site.js';
@@ -16,7 +16,6 @@ useChatPage();
 
 const chat = async (user, attributes) =>
   `<hongyan-chat token="${await Person.server.token(user, user)}" ${attributes}></hongyan-chat>`;
-const say = (from, to, content) => publish(from, to, 'RC:TxtMsg', { content });
 
 describe('in a host page, the element', () => {
   it('fits into narrow columns, and has a width where the page gives it none', async (t) => {

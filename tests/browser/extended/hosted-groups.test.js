@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';
+import { publishText } from '../../support/server-api.js';
 import { connect, inspect, useChatPage } from '../support/chat-page.js';
 import { agree, configure, dialog, enter, login, notice, openPanel, press, shows, write } from '../support/contacts.js';
 import { it } from '../support/it.js';
@@ -172,12 +173,7 @@ describe('hosted groups on the chat page', () => {
     await shows(jill.page.locator('#peer-name'), ['Karl']);
 
     await Person.server.api('group/create', { userId: 'jill', groupId: 'book', groupName: 'Book club' });
-    await Person.server.api('message/group/publish', {
-      fromUserId: 'karl',
-      toGroupId: 'book',
-      objectName: 'RC:TxtMsg',
-      content: '{"content":"Hi"}',
-    });
+    await publishText(Person.server, 'group', 'karl', 'book', 'Hi');
     await jill.open('Book club');
     await jill.page.locator('#peer-name button').click();
     await dialog(jill, 'Group info').getByText('1 member').waitFor();

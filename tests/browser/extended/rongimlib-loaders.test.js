@@ -16,6 +16,7 @@ import { extname, join } from 'node:path';
 import { after, before } from 'node:test';
 import { promisify } from 'node:util';
 import { build } from 'vite';
+import { createGroup } from '../../support/server-api.js';
 import { collectErrors, launch } from '../support/browser.js';
 import { it } from '../support/it.js';
 import { copySdk } from '../support/sdk-copy.js';
@@ -84,11 +85,7 @@ async function backEnd(group, users) {
       ).stdout,
     );
   const tokens = await Promise.all(users.map((user) => server.token(user)));
-  await server.api('group/create', [
-    ['groupId', group],
-    ['groupName', 'Chat'],
-    ...users.map((user) => ['userId', user]),
-  ]);
+  await createGroup(server, group, 'Chat', users);
   return tokens;
 }
 

@@ -4,6 +4,7 @@
 
 import assert from 'node:assert/strict';
 import { after, afterEach, before, describe } from 'node:test';
+import { publishText } from '../../support/server-api.js';
 import { launch } from '../support/browser.js';
 import { Host } from '../support/host.js';
 import { it } from '../support/it.js';
@@ -43,13 +44,7 @@ async function open(context, user) {
   return page;
 }
 
-const publish = (user, content) =>
-  server.api('message/private/publish', {
-    fromUserId: 'shop',
-    toUserId: user,
-    objectName: 'RC:TxtMsg',
-    content: JSON.stringify({ content }),
-  });
+const publish = (user, content) => publishText(server, 'private', 'shop', user, content);
 const texts = (page) => page.evaluate('seen.messages.map((m) => m.content.content)');
 const receives = (page, content) => until(async () => (await texts(page)).includes(content), content);
 const transition = (page, name) =>

@@ -5,6 +5,7 @@ import { after, before, describe } from 'node:test';
 import { readFileSync } from 'node:fs';
 import { Cluster } from '../../support/cluster.js';
 import { client, text } from '../../support/sdk-client.js';
+import { createGroup } from '../../support/server-api.js';
 import { until } from '../../support/wait.js';
 import { it } from '../support/it.js';
 import { binary } from '../support/server.js';
@@ -80,11 +81,7 @@ describe('Global UIKit', () => {
   });
 
   it('shows which messages of a group were read, and by whom', async (t) => {
-    await east.api('group/create', [
-      ['groupId', 'club'],
-      ['groupName', 'Club'],
-      ...['cy', 'di', 'ed'].map((user) => ['userId', user]),
-    ]);
+    await createGroup(east, 'club', 'Club', ['cy', 'di', 'ed']);
     const [cy, di, ed] = await Promise.all([kit(t, 'cy', east), kit(t, 'di', west), native(t, 'ed', west)]);
     const club = { conversationType: GROUP, targetId: 'club' };
     await cy.reaches(true, 'open', GROUP, 'club');

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { after, before } from 'node:test';
 import { RealNode } from '../../support/real-node.js';
+import { createGroup, publishText } from '../../support/server-api.js';
 import { until } from '../../support/wait.js';
 import { it } from '../support/it.js';
 import { binary } from '../support/server.js';
@@ -23,15 +24,8 @@ const token = async (userId) => (await api('user/getToken', { userId, name: user
 const sdk = (name, ...values) => ann.call('sdk', name, ...values);
 
 /** Sends a text through the server API, in a millisecond of its own. */
-async function publish(kind, fromUserId, to, content, more) {
-  const fields = {
-    fromUserId,
-    [kind === 'group' ? 'toGroupId' : 'toUserId']: to,
-    objectName: 'RC:TxtMsg',
-    content: JSON.stringify({ content }),
-    ...more,
-  };
-  const [sent] = (await api(`message/${kind}/publish`, fields)).messageUIDs;
+async function publish(...message) {
+  const [sent] = (await publishText({ api }, ...message)).messageUIDs;
   await until(() => Date.now() > sent.sentTime + 1, 'the clock advances');
   return sent;
 }
@@ -44,12 +38,7 @@ async function reload(app, user) {
 before(async () => {
   [site] = await Promise.all([VendorSite.start(), node.start()]);
   [ann, other] = await Promise.all([site.open(NEWEST, node.url), site.open(NEWEST, node.url)]);
-  await api('group/create', [
-    ['groupId', 'club'],
-    ['groupName', 'Club'],
-    ['userId', 'ann'],
-    ['userId', 'bo'],
-  ]);
+  await createGroup({ api }, 'club', 'Club', ['ann', 'bo']);
   await ann.call('connect', await token('ann'));
   for (const user of ['bo', 'cy', 'di']) await publish('private', user, 'ann', `from ${user}`);
   await publish('group', 'bo', 'club', 'in the club');

@@ -8,6 +8,7 @@ import assert from 'node:assert/strict';
 import { after, before } from 'node:test';
 import { RealNode } from '../../support/real-node.js';
 import { client, text } from '../../support/sdk-client.js';
+import { createGroup } from '../../support/server-api.js';
 import { until } from '../../support/wait.js';
 import { it } from '../support/it.js';
 import { binary } from '../support/server.js';
@@ -93,11 +94,7 @@ for (const [number, sdk] of SDKS.filter(({ polling }) => !polling).entries()) {
       [ROOM, HALL],
     ];
     const mentionedInfo = { type: 2, userIdList: [BO] };
-    await node.api('group/create', [
-      ['groupId', CLUB],
-      ['groupName', 'Club'],
-      ...['ann', 'cy', BO].map((user) => ['userId', user]),
-    ]);
+    await createGroup(node, CLUB, 'Club', ['ann', 'cy', BO]);
     await Promise.all([ann.joinRoom(HALL), cy.joinRoom(HALL)]);
     const bo = await site.open(sdk, node.url);
     const call = (name, ...values) => until(bo.call(name, ...values), name);

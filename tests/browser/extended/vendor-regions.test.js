@@ -9,6 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ulid } from '../../../sdk/js/ulid.js';
 import { open } from '../../support/frame-client.js';
 import { Regions } from '../../support/regions.js';
+import { createGroup } from '../../support/server-api.js';
 import { passes, until } from '../../support/wait.js';
 import { it } from '../support/it.js';
 import { binary } from '../support/server.js';
@@ -70,11 +71,7 @@ before(async () => {
   [site] = await Promise.all([VendorSite.start(), cluster.start()]);
   [east, west] = cluster.nodes.values();
   tokens = Object.fromEntries(await Promise.all([...users, 'sender'].map(async (user) => [user, await token(user)])));
-  await east.api('group/create', [
-    ['groupId', 'club'],
-    ['groupName', 'Club'],
-    ...Object.keys(tokens).map((user) => ['userId', user]),
-  ]);
+  await createGroup(east, 'club', 'Club', Object.keys(tokens));
   await until(
     async () => (await west.api('group/user/query', { groupId: 'club' })).users?.length === users.length + 1,
     'west knows the group',

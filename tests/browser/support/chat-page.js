@@ -43,6 +43,12 @@ export function publish(fromUserId, toUserId, objectName, content) {
   });
 }
 
+/** Sends a private text through the server API. */
+export const say = (from, to, content) => publish(from, to, 'RC:TxtMsg', { content });
+
+/** The token of a user whose name is the id with a capital letter. */
+export const token = (user) => Person.server.token(user, user[0].toUpperCase() + user.slice(1));
+
 /** The login that a browser has after its restart, without the name of its device, so that both can be connected. */
 export async function storageAfterRestart(context) {
   const { cookies, origins } = await context.storageState();

@@ -1,12 +1,12 @@
 /** Two nodes whose app lets people sign in with a real OpenID Connect provider. */
 
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before } from 'node:test';
 import { levelReached } from '../../support/admin.js';
 import { Cluster } from '../../support/cluster.js';
+import { runCommand } from '../../support/node-process.js';
 import { environment } from '../../support/real-node.js';
 import { until } from '../../support/wait.js';
 import { launch } from './browser.js';
@@ -39,13 +39,10 @@ export function useProvider() {
   });
 }
 
-export function run(...words) {
-  const flags = ['--data', join(cluster.directory, 'east'), '--listen', '127.0.0.1:0', '--admin-listen', 'off'];
-  return new Promise((done) => {
-    execFile(binary, [...words, ...flags], { env: environment }, (error, out, err) =>
-      done({ failed: Boolean(error), text: out + err }),
-    );
-  });
+export async function run(...words) {
+  const flags = ['--data', east.data, '--listen', '127.0.0.1:0', '--admin-listen', 'off'];
+  const { code, text } = await runCommand([...words, ...flags], environment);
+  return { failed: code !== 0, text };
 }
 
 /** Replaces the app's settings on both nodes. */

@@ -1,10 +1,9 @@
 /** A node that tests share, and scenes on it that share no users or groups. */
 
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
 import { levelReached } from '../../support/admin.js';
 import { open } from '../../support/frame-client.js';
-import { binary } from '../../support/node-process.js';
+import { runCommand } from '../../support/node-process.js';
 import { KEY } from '../../support/server-api.js';
 import { passes, until } from '../../support/wait.js';
 import { App, PUBLIC, SECRET, configureApps } from '../support/apps.js';
@@ -73,15 +72,12 @@ class Scene {
   }
 
   /** Runs the program. The name of its operator marks the audit entries as this scene's. */
-  command(...words) {
+  async command(...words) {
     const { url, admin, data, group } = this.stage.node;
     const flags = ['--listen', new URL(url).host, '--admin-listen', new URL(admin).host, '--data', data];
     const env = { ...process.env, SUDO_USER: `olga${this.suffix}` };
-    return new Promise((resolve) => {
-      execFile(binary, [...flags, ...group.flags, ...words], { env }, (error, out, err) =>
-        resolve({ isDone: !error, answer: out + err }),
-      );
-    });
+    const { code, text } = await runCommand([...flags, ...group.flags, ...words], env);
+    return { isDone: code === 0, answer: text };
   }
 
   /** Returns the answer to a step, even if it is refused. */

@@ -18,9 +18,7 @@ const stored = (node) =>
 
 describe('access to files', { concurrency: true }, () => {
   test('large forms need an address that has asked any node for a token', { skip: needs('linux') }, async (t) => {
-    const {
-      nodes: [east, west],
-    } = await start(t, { count: 2 });
+    const { east, west } = await start(t, { count: 2 });
     const [large, stranger] = [Buffer.alloc(9 * MIB), { from: '127.0.0.2' }];
     assert.equal((await beginForm(west, large).finish('none')).code, 'too_large');
     const ann = await vendorClient(east, await east.token('ann'));
@@ -65,9 +63,7 @@ describe('access to files', { concurrency: true }, () => {
   });
 
   test('two nodes that accept the same key keep both files', async (t) => {
-    const {
-      nodes: [east, west],
-    } = await start(t, { count: 2 });
+    const { east, west } = await start(t, { count: 2 });
     const tokens = { ann: await east.token('ann'), bo: await west.token('bo'), cy: await west.token('cy') };
     const upload = async (node, name) =>
       beginForm(node, `of ${name}`, { key: 'photo' }).finish(
@@ -110,9 +106,7 @@ describe('access to files', { concurrency: true }, () => {
   });
 
   test('tokens, parts and keys are valid during the overlap of a secret, and a disabled app has no links', async (t) => {
-    const {
-      nodes: [east, west],
-    } = await start(t, { count: 2 });
+    const { east, west } = await start(t, { count: 2 });
     const token = await east.token('ann');
     const { token: uploadToken } = await request(east, token, 'POST', '/v1/uploads/token');
     const { url } = await beginForm(east, 'early', { key: 'early' }).finish(uploadToken);

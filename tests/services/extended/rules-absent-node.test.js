@@ -24,10 +24,7 @@ async function apart([one, other], first, second) {
 
 describe('a node that was away', { concurrency: true }, () => {
   test('does not undo a revocation with one that covers fewer tokens', async (t) => {
-    const {
-      nodes,
-      node: { backend },
-    } = await start(t, { count: 2 });
+    const { nodes, backend } = await start(t, { count: 2 });
     const earlier = Date.now() - 1_000;
     const token = await backend.token('ann');
     await nextMillisecond();
@@ -81,7 +78,7 @@ describe('a node that was away', { concurrency: true }, () => {
   test('copies no recalled text from the memory of others after a purge', async (t) => {
     const {
       nodes: [node, other],
-      node: { backend },
+      backend,
     } = await start(t, { count: 2 });
     // The first page of a copy is read from the disk, and a message that is stored together with its recall leaves no
     // text.

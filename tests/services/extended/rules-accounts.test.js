@@ -19,11 +19,7 @@ async function revoke(backend, userId) {
 
 describe('a token that is revoked or signed out', { concurrency: true }, () => {
   test('gets no notifications, and can neither register nor upload', async (t) => {
-    const {
-      node,
-      node: { backend },
-      service,
-    } = await start(t);
+    const { node, backend, service } = await start(t);
     for (const user of ['bo', 'cy']) {
       const [token, subscription] = [await backend.token(user), service.subscribe()];
       const one = await device(t, node, user, { token });
@@ -47,10 +43,7 @@ describe('a token that is revoked or signed out', { concurrency: true }, () => {
   });
 
   test('neither ends nor prevents the sessions of a valid one', async (t) => {
-    const {
-      nodes,
-      node: { backend },
-    } = await start(t, { count: 2, settings: () => ({ 'limits.frames_per_second': 100 }) });
+    const { nodes, backend } = await start(t, { count: 2, settings: () => ({ 'limits.frames_per_second': 100 }) });
     const token = await backend.token('ann');
     await revoke(backend, 'ann');
     const valid = await device(t, nodes[0], 'ann', { device: 'bot' });
@@ -66,10 +59,7 @@ describe('a token that is revoked or signed out', { concurrency: true }, () => {
 
 describe('an erased user', { concurrency: true }, () => {
   test('leaves nothing to a new user with the same id', async (t) => {
-    const {
-      node,
-      node: { backend },
-    } = await start(t);
+    const { node, backend } = await start(t);
     const [ann, { cursor }] = [await device(t, node, 'ann'), await device(t, node, 'bo')];
     const sent = say(to('bo'), 'old-original');
     const { id } = await ann.ok(sent);
@@ -89,10 +79,7 @@ describe('an erased user', { concurrency: true }, () => {
   });
 
   test('leaves no open stream to a new user with the same id', async (t) => {
-    const {
-      node,
-      node: { backend },
-    } = await start(t);
+    const { node, backend } = await start(t);
     const stream = {
       fromUserId: 'bot',
       conversationType: 1,
@@ -111,11 +98,7 @@ describe('an erased user', { concurrency: true }, () => {
   });
 
   test('leaves no name of a discussion and no key of an attribute on any disk', async (t) => {
-    const {
-      nodes,
-      node,
-      node: { backend },
-    } = await start(t, { count: 2 });
+    const { nodes, node, backend } = await start(t, { count: 2 });
     const [ann, bo] = [await device(t, node, 'ann'), await device(t, node, 'bo')];
     await ann.ok({ t: 'group_create', name: 'MARK-created', users: ['bo'] });
     const [renamed, kept] = [
@@ -143,10 +126,7 @@ describe('an erased user', { concurrency: true }, () => {
   });
 
   test('leaves none of the messages that are written during the erasure, on any node', async (t) => {
-    const {
-      nodes,
-      node: { backend },
-    } = await start(t, { count: 2 });
+    const { nodes, backend } = await start(t, { count: 2 });
     const names = Array.from({ length: 8 }, (_, n) => `ann${n}`);
     for (const [n, name] of names.entries()) {
       const ann = await device(t, nodes[n % 2], name);
@@ -163,10 +143,7 @@ describe('an erased user', { concurrency: true }, () => {
 });
 
 test('what a user has deleted is in no catch-up and no export', async (t) => {
-  const {
-    node,
-    node: { backend },
-  } = await start(t);
+  const { node, backend } = await start(t);
   const [ann, bo] = [await device(t, node, 'ann'), await device(t, node, 'bo')];
   const { cursor } = bo;
   const { id } = await ann.ok(say(to('bo'), 'gone-original'));
@@ -182,11 +159,7 @@ test('what a user has deleted is in no catch-up and no export', async (t) => {
 });
 
 test('a message that its receiver has deleted causes no notification', async (t) => {
-  const {
-    node,
-    node: { backend },
-    service,
-  } = await start(t, { settings: () => ({ 'push.delay': 2 }) });
+  const { node, backend, service } = await start(t, { settings: () => ({ 'push.delay': 2 }) });
   const [bo, subscription] = [await device(t, node, 'bo'), service.subscribe()];
   await bo.ok(subscription.frame());
   bo.close();
@@ -202,10 +175,7 @@ test('a message that its receiver has deleted causes no notification', async (t)
 });
 
 test('a notification level is the same for every writer and reader', async (t) => {
-  const {
-    node,
-    node: { backend },
-  } = await start(t);
+  const { node, backend } = await start(t);
   const [of, ann] = [{ requestId: 'ann', conversationType: 1, targetId: 'bo' }, await device(t, node, 'ann')];
   const read = async () => {
     const { isMuted, unpushLevel } = await backend.call('conversation/notification/get', of);

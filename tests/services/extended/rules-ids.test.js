@@ -37,9 +37,7 @@ describe('a repeated id', { concurrency: true }, () => {
   });
 
   test('is a duplicate in the same conversation, on any node and without again', async (t) => {
-    const {
-      nodes: [east, west],
-    } = await start(t, { count: 2 });
+    const { east, west } = await start(t, { count: 2 });
     const [here, there, bo] = [await device(t, east, 'ann'), await device(t, west, 'ann'), await device(t, east, 'bo')];
     const id = newId();
     await there.ok(say(to('bo'), 'first', { id }));
@@ -51,11 +49,7 @@ describe('a repeated id', { concurrency: true }, () => {
   });
 
   test('is another message in another conversation, for logs, webhooks, catch-up and why', async (t) => {
-    const {
-      node,
-      node: { backend },
-      receiver,
-    } = await start(t, { hooks: ['messages'] });
+    const { node, backend, receiver } = await start(t, { hooks: ['messages'] });
     await backend.call('group/create', { userId: ['ann', 'bo'], groupId: 'club', groupName: 'Club' });
     const [ann, cid] = [await device(t, node, 'ann'), newId()];
     const { id } = await ann.ok(say(to('ann'), 'a-note', { id: cid }));
@@ -87,10 +81,7 @@ describe('a repeated id', { concurrency: true }, () => {
   });
 
   test("does not let a client write into the back end's stream", async (t) => {
-    const {
-      node,
-      node: { backend },
-    } = await start(t);
+    const { node, backend } = await start(t);
     const [ann, bo] = [await device(t, node, 'ann', { streams: true }), await device(t, node, 'bo')];
     const stream = {
       fromUserId: 'ann',
@@ -110,10 +101,7 @@ describe('a repeated id', { concurrency: true }, () => {
   });
 
   test('does not change the class, the receivers or the lock of a stream', async (t) => {
-    const {
-      node,
-      node: { backend },
-    } = await start(t);
+    const { node, backend } = await start(t);
     await backend.call('group/create', { userId: ['ann', 'bo'], groupId: 'club', groupName: 'Club' });
     const [open, locked] = [say(to('club', 3), 'whole'), say(to('club', 3), 'whole')];
     const changed = [
@@ -142,10 +130,7 @@ describe('a repeated id', { concurrency: true }, () => {
   });
 
   test('of a directed stream is recalled only for its receivers', async (t) => {
-    const {
-      node,
-      node: { backend },
-    } = await start(t);
+    const { node, backend } = await start(t);
     await backend.call('group/create', { userId: ['ann', 'bo', 'cy'], groupId: 'club', groupName: 'Club' });
     const [ann, bo, cy] = await Promise.all(['ann', 'bo', 'cy'].map((user) => device(t, node, user)));
     const stream = say(to('club', 3), '', { t: 'piece', seq: 1, text: 'for bo', to: ['bo'] });
@@ -156,10 +141,7 @@ describe('a repeated id', { concurrency: true }, () => {
   });
 
   test('has an expansion in each conversation, which the back end can name', async (t) => {
-    const {
-      node,
-      node: { backend },
-    } = await start(t);
+    const { node, backend } = await start(t);
     const [ann, cid] = [await device(t, node, 'ann'), newId()];
     const { id } = await ann.ok(say(to('ann'), 'twin', { id: cid }));
     await ann.ok(say(to('shop'), 'order', { id: cid }));
@@ -173,11 +155,7 @@ describe('a repeated id', { concurrency: true }, () => {
   });
 
   test('gives the complete text of an interrupted stream an event and a line of its own', async (t) => {
-    const {
-      node,
-      node: { backend },
-      receiver,
-    } = await start(t, { hooks: ['messages'] });
+    const { node, backend, receiver } = await start(t, { hooks: ['messages'] });
     const [stream, writer] = [say(to('bo'), ''), await device(t, node, 'ann')];
     await writer.ok({ ...stream, t: 'piece', seq: 1, text: 'a-fragment' });
     writer.close();
@@ -193,9 +171,7 @@ describe('a repeated id', { concurrency: true }, () => {
 
 describe('the id of a dismissed group', () => {
   test('gives a new group none of the open streams', async (t) => {
-    const {
-      node: { backend },
-    } = await start(t);
+    const { backend } = await start(t);
     const club = { groupId: 'club', groupName: 'Club' };
     await backend.call('group/create', { userId: ['ann', 'bo'], ...club });
     const head = {

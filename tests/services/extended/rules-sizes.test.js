@@ -60,10 +60,7 @@ describe('a small request', { concurrency: true }, () => {
   }
 
   test('sends no receipt to somebody who has blocked its sender', async (t) => {
-    const {
-      node,
-      node: { backend },
-    } = await start(t);
+    const { node, backend } = await start(t);
     const [ann, bo, cy] = await Promise.all(['ann', 'bo', 'cy'].map((name) => device(t, node, name)));
     await bo.ok({ t: 'block', user: 'ann' });
     for (const one of [ann, cy]) await one.ok({ t: 'read', id: newId(), upto: one.cursor, ...to('bo') });
@@ -76,10 +73,7 @@ describe('a small request', { concurrency: true }, () => {
   });
 
   test('does not fill the window of a returning device with receipts', async (t) => {
-    const {
-      node,
-      node: { backend },
-    } = await start(t);
+    const { node, backend } = await start(t);
     const [ann, { cursor }] = [await device(t, node, 'ann'), await device(t, node, 'bo')];
     const ids = Array.from({ length: 600 }, (_, n) => newId(Date.now() - 10_000 + n));
     for (const id of ids) await ann.ok({ t: 'read', id, upto: ann.cursor, ...to('bo') });
@@ -94,11 +88,7 @@ describe('a small request', { concurrency: true }, () => {
 
 describe('large items', { concurrency: true }, () => {
   test('with full expansions lock nobody out, and are not cut', async (t) => {
-    const {
-      node,
-      node: { backend },
-      users,
-    } = await start(t);
+    const { node, backend, users } = await start(t);
     await backend.call('group/create', { userId: ['ann', 'bo'], groupId: 'club', groupName: 'Club' });
     const ann = await device(t, node, 'ann');
     for (const one of [to('bo'), to('club', 3)]) await fill(ann, (await ann.ok(say(one, 'hi'))).id, one);
@@ -131,10 +121,7 @@ describe('large items', { concurrency: true }, () => {
   });
 
   test('in one millisecond are read a few at a time', { skip: needs('linux') }, async (t) => {
-    const {
-      node,
-      node: { backend },
-    } = await start(t, { settings: () => ({ 'store.cache_size': 8 }) });
+    const { node, backend } = await start(t, { settings: () => ({ 'store.cache_size': 8 }) });
     const [writer, time, count] = [await device(t, node, 'ann'), Date.now(), 400];
     for (let n = 0; n < count; n++)
       await writer.ok(
@@ -209,10 +196,7 @@ describe('large items', { concurrency: true }, () => {
   });
 
   test('such as discussions of invented ids are limited per user', async (t) => {
-    const {
-      node,
-      node: { backend },
-    } = await start(t);
+    const { node, backend } = await start(t);
     const ann = await device(t, node, 'ann');
     const create = (round) => ({
       t: 'group_create',

@@ -54,9 +54,7 @@ describe('a purge of a database', { skip: needs('postgres'), concurrency: true }
   });
 
   test('removes erased names if it begins at a node without the database', async (t) => {
-    const {
-      nodes: [east, west],
-    } = await start(t, { count: 2 });
+    const { east, west } = await start(t, { count: 2 });
     const database = await postgres(t);
     await west.stop();
     west.group = { ...west.group, settings: { ...west.group.settings, 'store.url': database } };

@@ -5,6 +5,7 @@ import { cpSync, existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { job } from '../../support/admin.js';
+import { createGroup } from '../../support/server-api.js';
 import { until } from '../../support/wait.js';
 import { damagedFiles } from '../support/damage.js';
 import { start, succeeds } from '../support/features.js';
@@ -21,12 +22,7 @@ const serves = (node) => until(async () => (await node.command('status')).code =
 /** A stopped node whose tables have a chat, a group and a recall. */
 async function stoppedNode(t, settings) {
   const { node, directory } = await start(t, { settings });
-  await node.api('group/create', [
-    ['userId', 'ann'],
-    ['userId', 'bo'],
-    ['groupId', 'club'],
-    ['groupName', 'Club'],
-  ]);
+  await createGroup(node, 'club', 'Club', ['ann', 'bo']);
   const users = new Users();
   const ann = await users.connect(node, 'ann');
   await ann.recall(await ann.send(toClub('wrong')));

@@ -12,13 +12,7 @@ import { absent, expectOutcome } from '../support/push.js';
 
 describe('an erasure', { concurrency: true }, () => {
   test('ends open streams and sessions, and removes registrations, tags and what waits for a receiver', async (t) => {
-    const {
-      node,
-      node: { backend },
-      receiver,
-      service,
-      users,
-    } = await start(t, { hooks: ['messages'] });
+    const { node, backend, receiver, service, users } = await start(t, { hooks: ['messages'] });
     const [own, other] = [
       await absent(node, service, 'ann', { url: 'https://chat.example/MARK-url' }),
       await absent(node, service, 'bo'),
@@ -100,10 +94,7 @@ describe('an erasure', { concurrency: true }, () => {
   });
 
   test('covers a file that only an absent node has known', async (t) => {
-    const {
-      nodes: [east, west],
-      users,
-    } = await start(t, { count: 2 });
+    const { east, west, users } = await start(t, { count: 2 });
     const ann = await users.connect(west, 'ann');
     await east.stop('SIGTERM');
     const { url } = await ann.upload(new Blob(['MARK-file']), { name: 'MARK-name' });
@@ -120,10 +111,7 @@ describe('an erasure', { concurrency: true }, () => {
   });
 
   test('covers the copy in a report that an absent node has accepted later', async (t) => {
-    const {
-      nodes: [east, west],
-      users,
-    } = await start(t, { count: 2, hooks: ['reports'] });
+    const { east, west, users } = await start(t, { count: 2, hooks: ['reports'] });
     const [ann, bo] = [await users.connect(west, 'ann'), await users.connect(west, 'bo')];
     await ann.send(text('MARK-reported'));
     await until(() => bo.events('message').length === 1);
@@ -142,9 +130,7 @@ describe('an erasure', { concurrency: true }, () => {
   });
 
   test('warns of a node that is not linked, and so does an export', async (t) => {
-    const {
-      nodes: [east, west],
-    } = await start(t, { count: 2 });
+    const { east, west } = await start(t, { count: 2 });
     await east.token('ann');
     const commands = [['export'], ['erase', '--yes']].map((words) => [
       'user',
@@ -164,10 +150,7 @@ describe('an erasure', { concurrency: true }, () => {
   });
 
   test('leaves no key of an attribute that a restored node brings back', async (t) => {
-    const {
-      nodes: [east, west],
-      directory,
-    } = await start(t, { count: 2 });
+    const { east, west, directory } = await start(t, { count: 2 });
     const backup = join(directory, 'backup');
     await west.token('ann');
     await west.backend.call('chatroom/entry/set', { chatroomId: 'live', userId: 'ann', key: 'MARK-key', value: 'x' });

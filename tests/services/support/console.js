@@ -1,7 +1,6 @@
 /** Two nodes with their commands, logins of the console, a receiver of webhooks, and an OpenID Connect provider. */
 
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
 import { createHash, generateKeyPairSync, randomUUID, sign } from 'node:crypto';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
@@ -10,7 +9,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { levelReached } from '../../support/admin.js';
 import { open } from '../../support/frame-client.js';
-import { binary } from '../../support/node-process.js';
+import { binary, runCommand } from '../../support/node-process.js';
 import { RealNode, environment } from '../../support/real-node.js';
 import { Regions } from '../../support/regions.js';
 import { until } from '../../support/wait.js';
@@ -104,11 +103,7 @@ class Commands {
 
   try(...words) {
     const env = { ...environment, ...this.site.settings, SUDO_USER: OPERATOR };
-    return new Promise((done) => {
-      execFile(binary, [...this.flags, ...words], { env }, (error, out, err) =>
-        done({ code: error?.code ?? 0, out, err }),
-      );
-    });
+    return runCommand([...this.flags, ...words], env);
   }
 
   async run(...words) {

@@ -30,7 +30,8 @@ export async function start(t, { count = 1, hooks = [], settings = () => {} } = 
   });
   const nodes = await group.start(count, receiver.hooks(...hooks), { ...SETTINGS, ...(await settings()) });
   for (const node of nodes) node.backend = new Backend(node);
-  return { receiver, service, users, nodes, node: nodes[0], directory: group.directory };
+  const [east, west] = nodes;
+  return { receiver, service, users, nodes, east, west, node: east, backend: east.backend, directory: group.directory };
 }
 
 /** Runs a command that has to succeed, and returns its output. */

@@ -1,14 +1,13 @@
 /** Nodes, clients and requests for the tests of files. */
 
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
 import { createHash, randomBytes } from 'node:crypto';
 import { closeSync, existsSync, openSync, readFileSync, readSync, readdirSync, writeSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { basename, join } from 'node:path';
 import { levelReached, statusOf } from '../../support/admin.js';
 import { Cluster } from '../../support/cluster.js';
-import { binary } from '../../support/node-process.js';
+import { binary, runCommand } from '../../support/node-process.js';
 import { RealNode, environment } from '../../support/real-node.js';
 import { client } from '../../support/sdk-client.js';
 import { signedHeaders } from '../../support/signing.js';
@@ -112,11 +111,7 @@ export const has = (node, url) => existsSync(pathOf(node, url));
 
 /** Runs a command of the program. */
 export function run(args, settings) {
-  return new Promise((resolve) => {
-    execFile(binary, args, { env: { ...environment, ...variables(settings) } }, (error, out, err) =>
-      resolve({ code: error?.code ?? 0, text: out + err }),
-    );
-  });
+  return runCommand(args, { ...environment, ...variables(settings) });
 }
 
 /** Forwards TCP connections to the port that `target` returns. `t.after` closes it. */

@@ -2,7 +2,9 @@
 
 import { once } from 'node:events';
 import { createServer } from 'node:http';
+import { Nodes } from '../../support/configured-nodes.js';
 import { freePort } from '../../support/ports.js';
+import { Users } from './users.js';
 
 export class Receiver {
   /**
@@ -69,3 +71,15 @@ export class Receiver {
 
 /** An answer that never comes. */
 export const never = () => new Promise(() => {});
+
+/** Starts a node that sends the webhooks `names` to a receiver. `more`: further settings of the webhooks. */
+export async function setUp(t, names, more = {}, settings = {}) {
+  const [receiver, nodes, users] = [await new Receiver().start(), new Nodes(), new Users()];
+  t.after(async () => {
+    await users.disconnect();
+    await nodes.remove();
+    receiver.stop();
+  });
+  const [node] = await nodes.start(1, { ...receiver.hooks(...names), ...more }, settings);
+  return { receiver, node, connect: (name, device) => users.connect(node, name, device) };
+}

@@ -10,6 +10,13 @@ export class SessionHarness {
     this.n = 0;
   }
 
+  /** A session with these options that has received a `welcome` with these fields. */
+  static connected(options, welcome) {
+    const harness = new SessionHarness(options);
+    harness.connect(welcome);
+    return harness;
+  }
+
   input(type, fields = {}) {
     const effects = this.session.handle(this.now, { type, ...fields });
     this.effects.push(...effects);
