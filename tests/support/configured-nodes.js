@@ -119,7 +119,7 @@ class ConfiguredNode extends LocalNode {
       ...this.group.settings,
       ...this.settings,
     };
-    const env = { ...process.env, ...this.environment };
+    const env = { ...process.env, SSL_CERT_FILE: undefined, ...this.environment };
     return this.launch(this.program, [...this.#flags(), ...setFlags(settings)], { env });
   }
 

@@ -14,6 +14,8 @@ export const environment = {
   ...process.env,
   // This variable is for the tests. A node would take it for a setting.
   HONGYAN_BIN: undefined,
+  // Each start would parse all authorities of this machine.
+  SSL_CERT_FILE: undefined,
   HONGYAN_APPS: `${KEY}:${SECRET}`,
   HONGYAN_SESSIONS_HELLO_TIMEOUT: String(KEEP_ALIVE),
 };
