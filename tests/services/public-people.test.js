@@ -222,6 +222,41 @@ site.test(
   },
 );
 
+site.test('a third member who is not reached does not defeat a block in a discussion', {}, async (app) => {
+  const [eve, bo, cy] = await app.users('eve', 'bo', 'cy', 'di', 'ed', 'zoe');
+  const discussion = async (...users) => {
+    const where = to((await eve.ok({ t: 'group_create', name: 'Us', users: ['bo', ...users] })).target, 2);
+    await eve.say(where, 'hello');
+    return where;
+  };
+  const attempt = async (where) =>
+    tally(
+      await eve.outcomes(
+        say(where, 'psst'),
+        { t: 'group_set', ...where, name: 'psst' },
+        { t: 'group_add', ...where, users: ['psst'] },
+      ),
+    );
+  const invented = Array.from({ length: 40 }, (_, n) => `invented${n}`);
+  const [withInvented, withZoe] = [await discussion(...invented), await discussion(...invented, 'zoe')];
+  const [withCy, withDi, withEd] = [await discussion('cy'), await discussion('di'), await discussion('ed')];
+
+  await bo.ok({ t: 'block', user: 'eve' });
+  assert.deepEqual(await attempt(withInvented), { blocked: 3 });
+  assert.equal(await eve.outcome({ t: 'group_create', name: 'Us', users: ['bo', 'zoe'] }), 'blocked');
+
+  for (const [where, silence] of [
+    [withCy, () => cy.ok({ t: 'block', user: 'eve' })],
+    [withDi, () => app.call('user/deactivate', { userId: 'di' })],
+    [withEd, () => app.operate('users.remove', { user: 'ed' })],
+  ]) {
+    await eve.say(where, 'for the third member');
+    await silence();
+    assert.deepEqual(await attempt(where), { blocked: 3 });
+  }
+  assert.deepEqual(await attempt(withZoe), { ok: 3 });
+});
+
 site.test(
   'a receipt for several members of a group reaches those who have not blocked its sender',
   PUBLIC,

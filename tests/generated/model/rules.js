@@ -68,14 +68,23 @@ export function writingRules(model, node, from, conversation) {
       ? rule('a non-member has written', not(member.at(node)), member)
       : rule('a banned user has written', banned.at(node), banned),
     rule('a muted user has written', muted.at(node), muted),
-    secret(pairRule(model, node, from, conversation)),
+    secret((conversation.kind === KIND.discussion ? discussionRule : pairRule)(model, node, from, conversation)),
   ];
 }
 
-/** A block also stops a group of two that has a subject, and a discussion of two. */
+/** A block also stops a discussion in which no other active member remains. A session can have registered a user. */
+function discussionRule(model, node, from, conversation) {
+  const others = model.accounts.filter((account) => account !== from);
+  const anyMember = (is) => or(NO, ...others.map((one) => and(model.membership(one, conversation).at(node), is(one))));
+  const blocks = (one) => model.fact('blocks', one, from).at(node);
+  const isReached = (one) => and(not(blocks(one)), not(absence(model, node, [one]).applies));
+  return rule('all other active members have blocked', and(anyMember(blocks), not(anyMember(isReached))));
+}
+
+/** A block also stops a group of two that has a subject. */
 function pairRule(model, node, from, conversation) {
   const reason = 'the only other member has blocked';
-  const obeysBlocks = or(truth(conversation.kind === KIND.discussion), hasSubject(model, conversation, node));
+  const obeysBlocks = hasSubject(model, conversation, node);
   if (obeysBlocks === NO) return rule(reason, NO);
 
   const others = model.accounts.filter((account) => account !== from);

@@ -1,9 +1,9 @@
-//! What blocks and mutes mean beyond messages: for groups of two, invitations and notices.
+//! What blocks and mutes mean beyond messages: for groups of two, discussions, invitations and notices.
 
 use super::{View, restrictions};
 use crate::{
-    account::deactivation,
-    log::{FactKey, GroupKey},
+    account::{deactivation, removal},
+    log::{Fact, FactKey, GroupKey},
     model::{Flags, MessageId, Timestamp, UserId, UserKey},
     refused::Refused,
     store::Result,
@@ -28,6 +28,43 @@ pub fn blocker_in_pair(view: View<'_>, group: &GroupKey, user: &UserKey) -> Resu
     let keys = [FactKey::Blocked(other.clone(), user.id().into()), deactivation(&other)];
     let is_blocked = view.store.facts_of(&keys)?.iter().flatten().any(|fact| fact.value.is_some());
     Ok(is_blocked.then(|| other.id().into()))
+}
+
+/// Members of a discussion whose blocks and accounts are read at a time.
+const MEMBERS_PER_READ: usize = 16;
+
+/// A member of a discussion who has blocked `user`, if `user` would reach nobody but such members. Accounts
+/// that are not registered, deactivated or removed are not reached. Otherwise, an invented id as a third member
+/// would defeat a block. A discussion of two is judged [as a pair](blocker_in_pair), too.
+pub fn blocker_in_discussion(view: View<'_>, group: &GroupKey, user: &UserKey) -> Result<Option<Arc<str>>> {
+    let keys_of = |other: &UserKey| {
+        let block = FactKey::Blocked(other.clone(), user.id().into());
+        [block, FactKey::Registered(other.clone()), deactivation(other), removal(other)]
+    };
+    let has_value = |fact: &Option<Fact>| fact.as_ref().is_some_and(|fact| fact.value.is_some());
+
+    let mut blocker: Option<Arc<str>> = None;
+    let mut after: Arc<str> = "".into();
+    loop {
+        let (members, has_more) = super::members(view, group, &after, MEMBERS_PER_READ)?;
+        let accounts = members.iter().filter_map(|(id, _)| user.sibling(id).ok());
+        let others: Vec<_> = accounts.filter(|member| member != user).collect();
+        let keys: Vec<_> = others.iter().flat_map(keys_of).collect();
+        let facts = view.store.facts_of(&keys)?;
+
+        for (other, [block, registered, deactivated, removed]) in others.iter().zip(facts.as_chunks::<4>().0)
+        {
+            if has_value(block) {
+                blocker = Some(other.id().into());
+            } else if has_value(registered) && !has_value(deactivated) && !has_value(removed) {
+                return Ok(None);
+            }
+        }
+
+        let Some((last, _)) = members.last().filter(|_| has_more) else { break };
+        after = last.clone();
+    }
+    if blocker.is_some() { Ok(blocker) } else { blocker_in_pair(view, group, user) }
 }
 
 /// The `receivers` of a message for some members, without those who have blocked `sender`. If no other member

@@ -106,11 +106,11 @@ pub struct Barriers {
     pub restriction: Option<Restriction>,
     /// The receiver has blocked the sender, has a white list without the sender, or is deactivated.
     pub is_blocked: bool,
-    /// A member who has blocked the sender, if only such members would be reached: in a group that [heeds
-    /// blocks](Self::heeds_blocks), or by a change of a message that is for some members.
+    /// A member who has blocked the sender, if only such members would be reached: in a discussion, in a
+    /// group of two with a subject, or by a change of a message that is for some members.
     pub blocker: Option<Arc<str>>,
-    /// A block stops the messages of this group while it has two members. That holds for a discussion of up
-    /// to two members, and for a group with a [subject](super::Subject).
+    /// A single block or join can stop the messages of this group. That holds for a discussion of up to two
+    /// members, and for a group with a [subject](super::Subject).
     pub heeds_blocks: bool,
     /// Messages of the chatroom's members are discarded.
     pub is_stopped: bool,
@@ -165,13 +165,14 @@ impl Barriers {
     fn in_group(view: View<'_>, Sender { user, now, .. }: Sender<'_>, group: &GroupKey) -> Result<Self> {
         let restriction = mute(view, group, user, now)?;
 
-        let heeds_blocks = if group.kind == Kind::Discussion {
+        let (heeds_blocks, blocker) = if group.kind == Kind::Discussion {
             let (_, has_third_member) = super::members(view, group, "", 2)?;
-            !has_third_member
+            (!has_third_member, permissions::blocker_in_discussion(view, group, user)?)
+        } else if super::subject(view, group)?.is_some() {
+            (true, permissions::blocker_in_pair(view, group, user)?)
         } else {
-            super::subject(view, group)?.is_some()
+            (false, None)
         };
-        let blocker = if heeds_blocks { permissions::blocker_in_pair(view, group, user)? } else { None };
 
         let is_stopped = group_setting(view, group, GroupSetting::Stopped)?.is_some();
         let slow_mode =
@@ -191,6 +192,7 @@ impl Barriers {
     pub const fn may_be_cached(&self) -> bool {
         self.restriction.is_none()
             && !self.is_blocked
+            && self.blocker.is_none()
             && !self.is_stopped
             // The cached permission would outlast a block.
             && !self.heeds_blocks

@@ -177,11 +177,11 @@ pub(super) async fn drop_blockers(session: &Session, message: &mut Outgoing) -> 
     Ok(())
 }
 
-/// Refuses a change of a discussion whose only other member has blocked the user.
-pub(super) async fn check_pair(session: &Session, discussion: &GroupKey) -> Result {
+/// Refuses a change of a discussion in which the user reaches only members who have blocked the user.
+pub(super) async fn check_blockers(session: &Session, discussion: &GroupKey) -> Result {
     let key = discussion.clone();
     let user = session.client.user.clone();
-    match session.hub.read(move |view| permissions::blocker_in_pair(view, &key, &user)).await? {
+    match session.hub.read(move |view| permissions::blocker_in_discussion(view, &key, &user)).await? {
         Some(to) => Err((&Refused::Blocked { to }).into()),
         None => Ok(()),
     }

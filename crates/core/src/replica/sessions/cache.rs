@@ -77,7 +77,7 @@ impl Sessions {
                 }
             }
             Body::Membership(Membership { kind, group, at, joined, .. }) => {
-                // Two members may remain, between whom a block stops messages.
+                // The remaining members may all have blocked one of them.
                 if *kind == Kind::Discussion && !*joined {
                     for member in self.members(ids.conversation).collect::<Vec<_>>() {
                         self.check_again(member, *kind, Some(group));
@@ -137,16 +137,17 @@ impl Sessions {
         // The user with this id in the app of the fact.
         let sibling = |id: &str| UserId::in_app(key.user().app(), id);
         match key {
-            // These can concern any sender, so all cached permissions for private messages are dropped. The
-            // record without a name switches a white list on or off.
+            // These can concern any sender, so all cached permissions for private messages and discussions
+            // are dropped. The record without a name switches a white list on or off.
             FactKey::Record(Table::WHITE_LISTS, _, name) if name.is_empty() => self.receiver_changes += 1,
-            FactKey::Record(Table::DEACTIVATED, ..) => self.receiver_changes += 1,
+            FactKey::Record(Table::DEACTIVATED | Table::REMOVED_USERS, ..) => self.receiver_changes += 1,
             FactKey::Record(Table::FRIENDS, owner, other) => {
                 self.check_again(sibling(other), Kind::Private, Some(owner.id()));
                 self.check_again(UserId::of(owner), Kind::Private, Some(other));
             }
             FactKey::Blocked(owner, other) | FactKey::Record(Table::WHITE_LISTS, owner, other) => {
                 self.check_again(sibling(other), Kind::Private, Some(owner.id()));
+                self.check_again(sibling(other), Kind::Discussion, None);
             }
             FactKey::Member(MemberSetting::Muted | MemberSetting::MuteExempt, group, user) => {
                 self.check_again(sibling(user), group.kind, Some(group.key.id()));
@@ -182,7 +183,7 @@ impl Sessions {
         rooms.users(id).map(|user| UserId::in_app(group.key.app(), user)).chain(self.members(id)).collect()
     }
 
-    /// Drops the cached permissions of all users to send private messages.
+    /// Drops the cached permissions of all users for private messages and discussions.
     pub const fn check_all_again(&mut self) {
         self.receiver_changes += 1;
     }

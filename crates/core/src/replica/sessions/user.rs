@@ -181,11 +181,12 @@ impl User {
         });
     }
 
-    /// Drops the cached permissions for private messages if `count` has changed since the last call. `count`
-    /// counts the changes that can concern any sender, such as a new white list.
+    /// Drops the cached permissions for private messages and discussions if `count` has changed since the last
+    /// call. `count` counts the changes that can concern any sender, such as a new white list.
     pub fn follow_receivers(&mut self, count: u64) {
         if std::mem::replace(&mut self.receiver_changes, count) != count {
             self.check_again(Kind::Private, None);
+            self.check_again(Kind::Discussion, None);
         }
     }
 

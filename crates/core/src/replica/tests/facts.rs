@@ -339,6 +339,7 @@ fn the_permission_for_a_discussion_is_cached_until_two_members_remain() {
     for name in ["ann", "cy", "di"] {
         change(&mut east, name, true);
     }
+    east.set(&FactKey::Registered(user("di")), Some(FactValue::Time(Timestamp::MAX)));
     east.set(&FactKey::Blocked(user("cy"), "ann".into()), Some(FactValue::Time(Timestamp::MAX)));
     assert_eq!(send(&mut east, 1), Some(Ok(())));
 

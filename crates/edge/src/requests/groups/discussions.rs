@@ -74,7 +74,7 @@ pub(crate) async fn change(session: Arc<Session>, group: Conversation, changes: 
 async fn apply(session: &Session, key: &GroupKey, change: &Change) -> Result {
     let (discussion, requests) = decide(session, key, change).await?;
     if !matches!(change, Change::Remove(_)) {
-        strangers::check_pair(session, key).await?;
+        strangers::check_blockers(session, key).await?;
     }
 
     match change {
