@@ -203,5 +203,6 @@ async fn reload_apps(
 }
 
 async fn watch_apps(config: Config, apps: Arc<ClusterApps>, stop: CancellationToken) {
-    apps_file::watch(config.data, config.apps, stop, move |all| apps.configure(all)).await;
+    apps_file::watch(config.data, config.apps, stop, move |all, shadowed| apps.configure(all, shadowed))
+        .await;
 }

@@ -113,6 +113,26 @@ test('the secret of the examples is refused where others can connect', async (t)
   assert.match(machine.log, /ERROR.*the secret of the documentation/);
 });
 
+test('an app of apps.toml that the configuration overrides is a problem, and the node starts', async (t) => {
+  const machine = await Machine.create(t);
+  await machine.succeeds('app', 'create', '--key', 'shop');
+  machine.environment = { HONGYAN_APPS: 'shop:another-secret' };
+  const problem = /the app shop in apps.toml of \S+ has no effect/;
+  const fails = async (command) => {
+    const { code, text } = await machine.run(command);
+    return code === 1 && problem.test(text);
+  };
+  assert.ok(await fails('check'));
+
+  await machine.start();
+  assert.match(machine.log, problem);
+  await until(() => fails('status'), 'status reports the app');
+
+  machine.write('data/apps.toml', app('shop', 'another-secret'));
+  await machine.succeeds('check');
+  await until(async () => !problem.test((await machine.run('status')).text), 'the problem has ended');
+});
+
 test('secrets come from files, and a variable that overrides the file is logged', async (t) => {
   const machine = await Machine.create(t);
   machine.environment = {

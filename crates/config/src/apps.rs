@@ -176,6 +176,13 @@ pub fn merged(configured: &[App], file: Vec<App>) -> Vec<App> {
     all
 }
 
+/// The keys of the apps in `file` whose values [`merged`] ignores. A display name does not count.
+pub(super) fn shadowed(configured: &[App], file: &[App]) -> Vec<String> {
+    let differs = |app: &App, other: &App| App { name: app.name.clone(), ..other.clone() } != *app;
+    let is_shadowed = |app: &&App| configured.iter().any(|other| other.key == app.key && differs(app, other));
+    file.iter().filter(is_shadowed).map(|app| app.key.clone()).collect()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -195,6 +202,12 @@ mod tests {
         assert!(text[1].starts_with("apps[1].secret: "));
         assert!(text[2].starts_with("apps[3].key = \"b\": another app has the same key"));
         assert!(!format!("{text:?}{list:?}").contains("short"));
+    }
+
+    #[test]
+    fn an_app_is_shadowed_if_more_than_its_name_differs() {
+        let file = [app("a", "file"), App { name: "Shop".into(), ..app("b", "same") }, app("c", "file")];
+        assert_eq!(shadowed(&[app("a", "configured"), app("b", "same")], &file), ["a"]);
     }
 
     #[test]

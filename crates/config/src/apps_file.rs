@@ -228,7 +228,7 @@ fn replace(directory: &File, path: &Path, text: &str) -> io::Result<()> {
 }
 
 /// Calls `changed` with all apps of the node (see [`super::merged`]) at the start and after each change of
-/// the file, until `stop`.
+/// the file, until `stop`. It also gets the keys of the file's apps that the configuration overrides.
 ///
 /// If the file is invalid or was deleted, this logs a warning and does not call `changed`.
 ///
@@ -237,7 +237,7 @@ pub async fn watch(
     data: PathBuf,
     configured: Vec<App>,
     stop: CancellationToken,
-    changed: impl FnMut(Vec<App>) + Send,
+    changed: impl FnMut(Vec<App>, Vec<String>) + Send,
 ) {
     watch_every(INTERVAL, data, configured, stop, changed).await;
 }
@@ -247,7 +247,7 @@ async fn watch_every(
     data: PathBuf,
     configured: Vec<App>,
     stop: CancellationToken,
-    mut changed: impl FnMut(Vec<App>) + Send,
+    mut changed: impl FnMut(Vec<App>, Vec<String>) + Send,
 ) {
     let path = path(&data);
     // The version of the file at the last load. The outer `None` means that there was no load yet, and the
@@ -271,7 +271,8 @@ async fn watch_every(
                     if !is_first_load {
                         info!(%file, apps = apps.len(), "apps loaded");
                     }
-                    changed(super::merged(&configured, apps));
+                    let shadowed = apps::shadowed(&configured, &apps);
+                    changed(super::merged(&configured, apps), shadowed);
                 }
                 Err(error) => {
                     warn!(%file, %error, "cannot load the changed apps. The previous ones stay valid");
@@ -385,7 +386,7 @@ mod tests {
         let stop = CancellationToken::new();
         let configured = vec![App { key: "configured".into(), ..App::default() }];
         let interval = Duration::from_millis(5);
-        let watching = watch_every(interval, data.clone(), configured, stop.clone(), move |apps| {
+        let watching = watch_every(interval, data.clone(), configured, stop.clone(), move |apps, _| {
             sender.send(apps).unwrap();
         });
         let changes = async {

@@ -3,7 +3,10 @@
 //! `hongyan check` fails because of the results of [`mistakes`]. The other functions only yield warnings. A
 //! node logs both and starts, because it may have run with these settings for long.
 
-use super::{App, Config, Loaded, Origin, Sources, TurnConfig, contacts::Mode, keys::Key, source, typed};
+use super::{
+    App, Config, Loaded, Origin, Sources, TurnConfig, apps::shadowed, apps_file, contacts::Mode, keys::Key,
+    source, typed,
+};
 use hongyan_core::calls::Route;
 use tracing_subscriber::filter::LevelFilter;
 
@@ -20,12 +23,25 @@ pub fn mistakes(config: &Config, apps: &[App]) -> Vec<String> {
         [unused_seeds, unused_store_ca, refused_push_contact, failing_backups, tilde_in_data, empty_log];
     mistakes.extend(checks.iter().filter_map(|check| check(config)));
 
+    // The caller has already reported an invalid file.
+    let file = apps_file::load(&config.data).unwrap_or_default();
+    mistakes.extend(shadowed(&config.apps, &file).iter().map(|key| shadowed_app(&config.node, key)));
+
     for app in apps.iter().filter(|app| !app.disabled) {
         let route = app.calls.route(Mode::of(config), &app.client_policy());
         mistakes.extend(missing_relay(&config.turn, &app.key, route));
         mistakes.extend(app.idle_protection(Mode::of(config)).map(|why| in_app(app, why)));
     }
     mistakes
+}
+
+/// The mistake if the configuration of `node` and its `apps.toml` both have this app, with different values.
+#[must_use]
+pub fn shadowed_app(node: &str, key: &str) -> String {
+    format!(
+        "the app {key} in apps.toml of {node} has no effect, because the configuration has the same app with \
+         other values. Remove one of the two"
+    )
 }
 
 /// The mistake if the calls of `app` may take only a `route` that the node cannot offer.

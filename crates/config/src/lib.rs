@@ -42,7 +42,9 @@ pub mod webhooks;
 pub use apps::{App, is_name, merged};
 pub use backup::BackupConfig;
 pub use base_url::BaseUrl;
-pub use doubts::{idle_settings, ignored_variables, missing_relay, mistakes, overridden, unusual_https_port};
+pub use doubts::{
+    idle_settings, ignored_variables, missing_relay, mistakes, overridden, shadowed_app, unusual_https_port,
+};
 pub use files::FilesConfig;
 pub use load::{Loaded, Setting, Sources, Stored, load, load_with, need_restart, non_default};
 pub use network::parse_network;

@@ -33,6 +33,7 @@ impl Collector {
         problems.extend(Kind::Push.each(status.push.iter().flat_map(PushStatus::problems)));
         problems.extend(Kind::AppsDiffer.each(self.apps.problems(&self.node, |node| seen.names.get(node))));
         problems.extend(Kind::AppSetting.each(self.apps.own().problems(&self.node)));
+        problems.extend(Kind::AppSetting.each(self.apps.own().shadowed(&self.node)));
         problems.extend(Kind::NoRelay.each(self.missing_relays()));
         problems.extend(Kind::Task.each(self.services.failures.problems(&self.node)));
         problems.extend(self.clock_and_suspension_problems(seen));

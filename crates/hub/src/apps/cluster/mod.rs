@@ -98,8 +98,11 @@ impl ClusterApps {
     }
 
     /// Replaces the apps of the configuration and of `apps.toml`.
-    pub fn configure(&self, configured: Vec<config::App>) {
+    ///
+    /// * `shadowed`: the keys of the apps in `apps.toml` that the configuration overrides.
+    pub fn configure(&self, configured: Vec<config::App>, shadowed: Vec<String>) {
         let mut state = self.state.lock();
+        state.shadowed = shadowed;
         if state.configured != configured {
             state.configured_at = self.hub.now();
         }
@@ -142,6 +145,13 @@ impl ClusterApps {
         let refused = state.configured.iter().filter(|app| state.is_refused(app)).map(refused);
         let idle = state.readable().map(|stored| &stored.app).filter_map(idle);
         state.ignored.iter().filter_map(ignored).chain(refused).chain(idle).collect()
+    }
+
+    /// One sentence for each app in `apps.toml` that the configuration overrides. It is not among the
+    /// [problems](Self::problems), because `hongyan check` finds it without a running node.
+    #[must_use]
+    pub fn shadowed(&self, node: &str) -> Vec<String> {
+        self.state.lock().shadowed.iter().map(|key| config::shadowed_app(node, key)).collect()
     }
 
     /// Puts the apps of `state` into effect.

@@ -15,6 +15,8 @@ use std::{
 pub struct State {
     /// The apps of the configuration and of `apps.toml`.
     pub configured: Vec<config::App>,
+    /// The keys of the apps in `apps.toml` that the configuration overrides with other values.
+    pub(super) shadowed: Vec<String>,
     /// Since when this node has had these apps.
     pub(super) configured_at: Timestamp,
     /// The apps of the cluster. `None`: this node cannot decrypt it, and refuses its users.
