@@ -40,3 +40,17 @@ test('any node takes parts and answers links, and files survive their nodes', as
   await until(() => !nodes.some((node) => has(node, doomed.url)), 'all nodes have deleted the file');
   await until(() => holders(nodes, url).length === 2, 'the third copy is deleted');
 });
+
+test('a node says that a file does not exist only while it is linked to all others', async (t) => {
+  const [a, b] = await startCluster(t, ['a', 'b']);
+  const answer = async () => {
+    const response = await fetch(`${a.url}/v1/files/${'0'.repeat(32)}`);
+    return `${response.status} ${(await response.json()).code}`;
+  };
+  assert.equal(await answer(), '404 not_found');
+
+  await b.kill();
+  await until(async () => (await answer()) === '503 node_unreachable', 'the node is in doubt');
+  await b.start();
+  await until(async () => (await answer()) === '404 not_found', 'the node is sure again');
+});

@@ -92,7 +92,14 @@ impl Validators {
 impl Files {
     /// Answers a `GET` or `HEAD` request for a file.
     pub(super) async fn download(self: &Arc<Self>, id: FileId, request: &Parts) -> Result<Response> {
-        let stored = self.complete_file(id).await?;
+        let stored = match self.complete_file(id).await {
+            Err(error) if error.code == Code::NotFound && !self.hub.is_linked_to_all().await => {
+                let why =
+                    "this node does not know the file, and cannot reach all other nodes. Try again later";
+                return Err(FileError::new(Code::NodeUnreachable, why));
+            }
+            found => found?,
+        };
         if self.apps.now().get(stored.owner.app()).is_none_or(|app| app.disabled) {
             return Err(FileError::new(Code::NotAllowed, "the app is unknown or disabled"));
         }
