@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { describe, test } from 'node:test';
+import { until } from '../support/wait.js';
 import { history } from './support/backend.js';
 import { start } from './support/features.js';
 import { MIB, assertContent, download } from './support/files.js';
@@ -99,6 +100,39 @@ describe('the sources of hongyan migrate', { concurrency: true }, () => {
     ]);
     await migrate(node, 'messages', [log, '--url', node.url, '--private-files-from', host.host]);
     assert.deepEqual(await history(await node.backend.connect('bo'), 1, 'ann'), ['(recalled)']);
+  });
+
+  test('a copied file ends with its last message, and is copied again for a further one', async (t) => {
+    const { node, users } = await start(t);
+    const host = await serve(t, ({ url }, response) => response.end(url));
+    const photo = (id, n, path) =>
+      line(id, NOW - DAY + n, { classname: 'RC:ImgMsg', content: { imageUri: `http://${host.host}/${path}` } });
+    const run = (...lines) =>
+      migrate(node, 'messages', [file(node, lines), '--url', node.url, '--private-files-from', host.host]);
+    const recall = (messageUID) =>
+      node.backend.call('message/recall', {
+        fromUserId: 'ann',
+        targetId: 'bo',
+        conversationType: 1,
+        messageUID,
+        sentTime: 1,
+      });
+    const ends = (link) => until(async () => (await download(link)).status === 410, 'the end of the link');
+    const bo = await users.connect(node, 'bo');
+    const links = async () => (await bo.history(1, 'ann')).messages.map(({ content }) => content?.imageUri);
+
+    await run(photo('first', 0, 'twice'), photo('second', 1, 'twice'), photo('third', 2, 'once'));
+    const [twice, , once] = await links();
+    await recall('first');
+    await recall('third');
+    await ends(once);
+    await assertContent(twice, Buffer.from('/twice'));
+
+    await run(line('recall', NOW - DAY + 3, { classname: 'RC:RcCmd', content: { messageUId: 'second' } }));
+    await ends(twice);
+
+    await run(photo('fourth', 4, 'twice'));
+    await assertContent((await links()).at(-1), Buffer.from('/twice'));
   });
 
   test('a verification finds files that were imported with another --url', async (t) => {

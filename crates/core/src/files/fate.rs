@@ -45,8 +45,8 @@ pub enum Standing {
     /// All messages with the file have been recorded since its upload, so its link ends with the last of
     /// them.
     Tracked,
-    /// The file may be in messages that were not recorded, because it was imported or is older than these
-    /// records. Only moderation ends its link.
+    /// The file may be in messages that were not recorded, because it was uploaded or imported by an earlier
+    /// release. Only moderation ends its link.
     Untracked,
 }
 

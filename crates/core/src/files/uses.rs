@@ -11,14 +11,15 @@
 //!
 //! Every node that stores a message writes these records, unless it has them already. Each write is
 //! a *revision*: its timestamp follows from the message and not from the clock, so a node that is behind
-//! cannot undo what another one has recorded later.
+//! cannot undo what another one has recorded later. Readers of the log skip imported messages, so the import
+//! writes [their records](of_imported).
 
 use super::{
     Cause, Id, Standing, Status, Use, copiers, deletions, fate, has_links, linked, links_in, named_by,
 };
 use crate::{
-    log::{Amend, Amended, Body, FactKey, FactValue, GroupSetting, Item, Table},
-    model::{ConversationId, Kind, Message, MessageId, Timestamp, UserId, UserKey},
+    log::{Amend, Amended, Body, Concerned, FactKey, FactValue, GroupSetting, Item, Table},
+    model::{ConversationId, Flags, Kind, Message, MessageId, Timestamp, UserId, UserKey},
     read::{
         self, Subject, View,
         records::{self, Record},
@@ -108,7 +109,8 @@ impl Revision {
 #[must_use]
 pub fn is_relevant(item: &Item) -> bool {
     match &item.body {
-        Body::Message(message) => has_links(&message.class) && !message.is_imported(),
+        Body::Message(message) if message.is_imported() => message.flags.has(Flags::RECALLED),
+        Body::Message(message) => has_links(&message.class),
         Body::Amendment(amendment) => matches!(amendment.change, Amend::Edit(_) | Amend::Erased),
         Body::Recall(_) => true,
         Body::Fact(key, _) => matches!(key, FactKey::Group(GroupSetting::Subject, _)),
@@ -186,6 +188,18 @@ pub fn links(view: View<'_>, item: &Item) -> Result<Vec<Link>> {
     Ok(links)
 }
 
+/// The records for the use of a file in an imported message. They are written before the message, so that no
+/// recall can precede them.
+#[must_use]
+pub fn of_imported(message: &Message, file: Id) -> Vec<Revision> {
+    let Message { from, kind, to, at, .. } = message;
+    let about = Concerned::messages(from, *kind, to);
+    let place = Place::Message(about.conversation, MessageId::of_stored(from, message.cid));
+    let receiver = about.other.filter(|_| *kind == Kind::System);
+    let value = Use { status: Status::Shown, has_expired: false, sent: *at, named: *at, receiver };
+    UseKey { owner: from.clone(), file, place }.first_revisions(&value)
+}
+
 impl Link {
     /// The records for this link. Empty if they are up to date.
     ///
@@ -219,10 +233,7 @@ impl Link {
         let use_key = UseKey { owner: owner.clone(), file: self.file, place: self.place };
         let named = self.value.named;
         Ok(match use_key.read(view)? {
-            None => vec![
-                use_key.revision(use_key.key_by_message(), &true, named),
-                use_key.revision(use_key.key_by_file(), &self.value, named),
-            ],
+            None => use_key.first_revisions(&self.value),
             // A later edit has the link, so the use is shown again. Moderation is final.
             Some((known, at)) if known.named < named && known.status != Status::Moderated => {
                 vec![use_key.revision(use_key.key_by_file(), &self.value, at.max(named))]
@@ -256,6 +267,14 @@ impl UseKey {
 
     fn revision(&self, key: FactKey, value: &impl Serialize, replaces: Timestamp) -> Revision {
         Revision::new(key, &self.owner, value, replaces)
+    }
+
+    /// The records of a new use.
+    fn first_revisions(&self, value: &Use) -> Vec<Revision> {
+        vec![
+            self.revision(self.key_by_message(), &true, value.named),
+            self.revision(self.key_by_file(), value, value.named),
+        ]
     }
 
     /// The keys of its records that exist, for their removal when the file is gone. The one that a scan of the

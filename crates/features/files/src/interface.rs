@@ -23,7 +23,7 @@ impl FileStore for Files {
         mut bytes: Source<'static>,
     ) -> Result<FileInfo, FileError> {
         let spool = self.receive_all(owner, Sender::Client, size, &mut bytes).await?;
-        self.store(owner.clone(), Entrance::Import, name, spool).await
+        self.store(owner.clone(), Entrance::Plain, name, spool).await
     }
 
     async fn info(&self, id: FileId) -> Result<FileInfo, FileError> {

@@ -39,12 +39,10 @@ pub(super) const REPLICATION_POLL: Duration = Duration::from_millis(REPLICATION.
 /// How a file has come to the node.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Entrance {
-    /// By an upload without a key.
+    /// By an import, or an upload without a key.
     Plain,
     /// Through RongCloud's upload script, under a key.
     WithKey(OwnKey),
-    /// With imported messages, whose uses are not recorded.
-    Import,
 }
 
 /// The size of the parts of an upload to disk.
@@ -128,7 +126,7 @@ impl Files {
             place: Place::Disk(self.node),
             kept: false,
             key,
-            is_tracked: entrance != Entrance::Import,
+            is_tracked: true,
             hidden: None,
         };
 

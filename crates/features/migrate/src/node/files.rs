@@ -9,8 +9,10 @@ use crate::batch::{Copying, Mode, Outcome, Settings};
 use bytes::Bytes;
 use futures_util::{StreamExt as _, stream};
 use hongyan_core::{
+    files::{links_in, uses},
     log::Table,
     model::{Content, Message, UserKey, json},
+    replica::Request as Write,
 };
 use hongyan_http_client::{
     Client, Error, Incoming, Options,
@@ -109,6 +111,14 @@ pub(super) fn other_hosts(listed: &[String], steps: &[Step]) -> BTreeMap<String,
         });
     }
     hosts
+}
+
+/// The requests that record which copies a message uses, so that these end with their messages.
+pub(super) fn use_records(message: &Message) -> Vec<(UserKey, Write)> {
+    let links = links_in(&message.class, &message.content.text());
+    let copies = links.iter().filter_map(|link| FileId::in_link(link));
+    let revisions = copies.flat_map(|id| uses::of_imported(message, id.0));
+    revisions.map(|one| (message.from.clone(), Write::Revise(one.key, one.value, one.replaces))).collect()
 }
 
 /// The name of the record that remembers the copy of a file.
@@ -213,7 +223,10 @@ impl<'a> Copier<'a> {
             .record::<String>(Table::COPIED_FILES, owner, &record)
             .await
             .map_err(|error| not_now(&error))?;
-        if let Some(id) = known.and_then(|id| id.parse().ok()) {
+        // The earlier copy can have ended with the messages that were imported so far.
+        if let Some(id) = known.and_then(|id| id.parse().ok())
+            && !self.files.info(id).await.is_err_and(|error| error.code == Code::Gone)
+        {
             return Ok((self.files.link(id, &self.copying.base), false));
         }
         if self.is_dry_run {
