@@ -28,7 +28,7 @@ pub(super) async fn announce(
 ) -> anyhow::Result<()> {
     let data = Layout::new(directory).data(&commands[0].addresses.name);
     let config = Config { data, ..Config::default() };
-    let command = format!("hongyan console --data {}", first.data.display());
+    let command = format!("hongyan console --data {}", config.data.display());
     let console_line = tokio::task::spawn_blocking(move || console::announcement(&config, &command)).await?;
 
     let nodes: Vec<_> = std::iter::zip(commands, processes)
