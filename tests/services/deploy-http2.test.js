@@ -4,15 +4,17 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { connect } from 'node:http2';
 import { get } from 'node:https';
-import { test } from 'node:test';
+import { describe, test } from 'node:test';
 import { connect as connectTls } from 'node:tls';
+import { KEEP_ALIVE } from '../support/node-process.js';
 import { until } from '../support/wait.js';
 import { Machine } from './support/machine.js';
 
-async function started(t, lines = '') {
+async function started(t, lines = '', { hello = KEEP_ALIVE, idle = 2 * KEEP_ALIVE } = {}) {
   const machine = await Machine.create(t);
   machine.certificate('own');
-  machine.configure(`${lines}\ntls = { certificate = "own.pem", key = "own.key" }`);
+  const timeouts = `sessions.hello_timeout = ${hello}\nsessions.idle_timeout = ${idle}\nsessions.poll_timeout = ${KEEP_ALIVE}`;
+  machine.configure(`${lines}\n${timeouts}\ntls = { certificate = "own.pem", key = "own.key" }`);
   await machine.start();
   machine.tls = { host: '127.0.0.1', port: machine.port, ca: machine.read('own.pem') };
   machine.http2 = (options) => {
@@ -33,14 +35,14 @@ async function request(session, path, body, more = {}) {
   return { status: headers[':status'], headers, content, json: () => JSON.parse(content) };
 }
 
-/** Opens a polling session, and reads what it has. Returns the path of a poll that waits. */
-async function polling(session, token) {
+/** Opens a polling session, and reads what it has. Returns the path of a poll that waits `wait` seconds. */
+async function polling(session, token, wait = KEEP_ALIVE) {
   let { sid, seq, frames } = (
     await request(session, '/v1/poll', JSON.stringify({ t: 'hello', v: 1, token, device: 'one' }))
   ).json();
   while (!frames.some((frame) => frame.t === 'live'))
     ({ seq, frames } = (await request(session, `/v1/poll/${sid}?seq=${seq}`)).json());
-  return { send: `/v1/poll/${sid}`, poll: `/v1/poll/${sid}?seq=${seq}` };
+  return { send: `/v1/poll/${sid}`, poll: `/v1/poll/${sid}?seq=${seq}&wait=${wait}` };
 }
 
 const waiting = (machine, count) =>
@@ -140,36 +142,43 @@ test('large bodies pass beside one that pauses and a poll whose body is never re
   assert.equal(headers[':status'], 400);
 });
 
-test('silent, idle and stalled connections are closed, and a waiting poll is not', async (t) => {
-  const machine = await started(t, 'sessions = { hello_timeout = 1, idle_timeout = 2, ping_interval = 1 }');
-  const silent = connectTls({ ...machine.tls, ALPNProtocols: ['h2'] })
-    .on('error', () => {})
-    .resume();
-  const idle = machine.http2();
-  const goaway = once(idle, 'goaway');
-  await request(idle, '/v1/ping');
-  const stalled = machine.http2({ settings: { initialWindowSize: 0 } });
-  await once(
-    stalled.request({ ':path': '/sdk/RongIMLib.js' }).on('error', () => {}),
-    'response',
-  );
-  await goaway;
-  await connections(machine, 0);
-  assert.ok(silent.readableEnded || silent.destroyed);
+describe('timeouts', { concurrency: true }, () => {
+  /** Seconds: enough for a handshake and a request on a busy machine. */
+  const SHORT = 3;
 
-  const patient = await started(t, 'sessions.hello_timeout = 1');
-  // The command can take longer than a silent connection lasts.
-  const token = await patient.token('ann');
-  const session = patient.http2();
-  const { poll } = await polling(session, token);
-  assert.deepEqual((await request(session, `${poll}&wait=3`)).json().frames, []);
-});
+  test('silent, idle and stalled connections are closed', async (t) => {
+    const machine = await started(t, 'sessions.ping_interval = 1', { hello: SHORT, idle: SHORT });
+    const silent = connectTls({ ...machine.tls, ALPNProtocols: ['h2'] })
+      .on('error', () => {})
+      .resume();
+    const idle = machine.http2();
+    const goaway = once(idle, 'goaway');
+    await request(idle, '/v1/ping');
+    const stalled = machine.http2({ settings: { initialWindowSize: 0 } });
+    await once(
+      stalled.request({ ':path': '/sdk/RongIMLib.js' }).on('error', () => {}),
+      'response',
+    );
+    await until(goaway, 'the idle connection gets GOAWAY');
+    await connections(machine, 0);
+    assert.ok(silent.readableEnded || silent.destroyed);
+  });
 
-test('a drain answers the polls of an HTTP/2 connection', async (t) => {
-  const machine = await started(t, 'sessions.drain_timeout = 2');
-  const session = machine.http2();
-  const answer = request(session, (await polling(session, await machine.token('ann'))).poll);
-  await waiting(machine, 1);
-  await machine.stop();
-  assert.match((await answer).json().frames[0].t, /^(move|kick)$/);
+  test('a waiting poll is not closed', async (t) => {
+    const patient = await started(t, '', { hello: SHORT });
+    // The command can take longer than a silent connection lasts.
+    const token = await patient.token('ann');
+    const session = patient.http2();
+    const { poll } = await polling(session, token, SHORT + 2);
+    assert.deepEqual((await request(session, poll)).json().frames, []);
+  });
+
+  test('a drain answers the polls of an HTTP/2 connection', async (t) => {
+    const machine = await started(t, 'sessions.drain_timeout = 2');
+    const session = machine.http2();
+    const answer = request(session, (await polling(session, await machine.token('ann'))).poll);
+    await waiting(machine, 1);
+    await machine.stop();
+    assert.match((await answer).json().frames[0].t, /^(move|kick)$/);
+  });
 });

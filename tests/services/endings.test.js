@@ -40,10 +40,12 @@ site.test('the attributes of a chatroom leave exports and the disk when it close
 
 site.test('edits, reactions and expansions expire with their message', {}, async (app) => {
   const ann = await app.connect('ann');
-  const old = await ann.say(to('bo'), 'old');
-  await sleep((RETENTION_SECONDS * 1000) / 2);
   const retention = job(app.node, 'retention');
   await retention.hold();
+  const old = await ann.say(to('bo'), 'old');
+  // Messages expire up to a checkpoint, which a run of the job writes.
+  await retention.run();
+  await sleep((RETENTION_SECONDS * 1000) / 2);
   const young = await ann.say(to('bo'), 'young');
   await ann.ok({ t: 'edit', ...young, content: { content: 'MARK-young' } });
   await ann.ok({ t: 'edit', ...old, content: { content: 'MARK-edit' } });

@@ -161,7 +161,7 @@ test('a retry is not sent after the message was recalled', async () => {
 
 test('a retry is not sent after a ban, or to a device that has turned previews off', async () => {
   const changes = {
-    banned: () => call(node, 'user/block', { userId: 'retry-banned', minute: 1 }),
+    banned: () => call(node, 'user/block', { userId: 'retry-banned', minute: 60 }),
     unregistered: (device, tab) => tab.ok(device.frame({ preview: false })),
   };
   for (const [outcome, change] of Object.entries(changes)) {

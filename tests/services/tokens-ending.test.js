@@ -43,8 +43,11 @@ describe('the end of a JWT', { concurrency: true }, () => {
     "at exp, the session of each JWT ends with its upload tokens, and so does a guest's registration",
     {},
     async (app) => {
-      const exp = seconds() + SHORT;
       const scope = { private: [], push: true, uploads: true };
+      const early = await request(app.node, await app.sign('ann', { scope }), 'POST', '/v1/uploads/token');
+      assert.equal((await vendorUpload(app.node, early.token, 'early', PNG)).status, 200);
+
+      const exp = seconds() + SHORT;
       const short = (user, claims) => app.sign(user, { exp, ...claims });
       const [scoped, full, subscription, lasting, upload, fullUpload] = await Promise.all([
         short('ann', { scope }).then((token) => app.connectWith(token)),
@@ -55,7 +58,6 @@ describe('the end of a JWT', { concurrency: true }, () => {
         short('bo').then((token) => request(app.node, token, 'POST', '/v1/uploads/token')),
       ]);
       assert.deepEqual([upload.expires, fullUpload.expires], [exp * 1000, exp * 1000]);
-      assert.equal((await vendorUpload(app.node, upload.token, 'early', PNG)).status, 200);
 
       assert.equal(await scoped.kicked(), 'token_expired');
       assert.equal(await full.kicked(), 'token_expired');

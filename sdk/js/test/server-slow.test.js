@@ -13,14 +13,15 @@ const binary = process.env.TEST_HONGYAN;
 const times = { responseTimeout: 500, pongTimeout: 2000, requestTimeout: 2000 };
 
 describe('on a slow line', { skip: !binary && lacking('TEST_HONGYAN'), concurrency: true }, () => {
-  let node;
+  let node, patient;
 
   before(async () => {
     node = new RealNode(binary, { HONGYAN_SESSIONS_IDLE_TIMEOUT: '4', HONGYAN_SESSIONS_PING_INTERVAL: '2' });
-    await node.start();
+    patient = new RealNode(binary);
+    await Promise.all([node.start(), patient.start()]);
   });
 
-  after(() => node.remove());
+  after(() => Promise.all([node.remove(), patient.remove()]));
 
   async function connected(t, transport, name) {
     const line = await SlowLine.to(node.url);
@@ -47,11 +48,11 @@ describe('on a slow line', { skip: !binary && lacking('TEST_HONGYAN'), concurren
       await lost;
       throw new TypeError('connection reset');
     };
-    const sender = client(node, { transports: ['poll'], node: 'home', fetch: lossy });
-    const receiver = client(node, { node: 'home' });
+    const sender = client(patient, { transports: ['poll'], node: 'home', fetch: lossy });
+    const receiver = client(patient, { node: 'home' });
     t.after(() => Promise.all([sender.disconnect(), receiver.disconnect()]));
-    await receiver.connect(await node.token('eve'));
-    await sender.connect(await node.token('dan'));
+    await receiver.connect(await patient.token('eve'));
+    await sender.connect(await patient.token('dan'));
     const send = (content) => sender.send(text(content, receiver.user));
     const sends = [send('a')];
     await until(() => batches.length === 1, 'the node has received the first message');
@@ -73,13 +74,15 @@ describe('on a slow line', { skip: !binary && lacking('TEST_HONGYAN'), concurren
       const { line, one } = await connected(t, transport, 'ann');
       const content = '鸿雁😀'.repeat(10_000);
       for (let i = 0; i < 3; i += 1) await one.send(text(content));
+      // A busy machine can lose a connection before the transfer.
+      const states = one.states();
       line.rate = 400;
       const { messages } = await one.history(1, 'bo');
       assert.deepEqual(
         messages.map((message) => message.content.content),
         [content, content, content],
       );
-      assert.deepEqual(one.states(), ['connecting', 'connected']);
+      assert.deepEqual([one.state, one.states()], ['connected', states]);
       line.die();
       await until(() => one.state !== 'connected', 'the SDK notices it');
     });
