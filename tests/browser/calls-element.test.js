@@ -40,7 +40,6 @@ test(
     await button(ann.page, 'Voice call').click();
     await inState(bo.page, 'ringing');
     assert.equal(await ann.page.evaluate(loadedCalls), true);
-    await bo.inspect('element-ringing');
     assert.equal(await isSounding(bo.page), false);
 
     // A new token ends neither the ringing nor the call.
@@ -92,6 +91,13 @@ test(
   async (t) => {
     const di = await visit(t, 'di', 'with="cy"');
     const cy = await visit(t, 'cy', 'floating');
+    await button(di.page, 'Voice call').click();
+    await inState(cy.page, 'ringing');
+    // The inspection can take longer than the node waits for an answer, so it has a call of its own.
+    await cy.inspect('element-ringing');
+    await button(di.page, 'Hang up').click();
+    for (const { page } of [cy, di]) await page.locator('.call').waitFor({ state: 'detached' });
+
     await button(di.page, 'Voice call').click();
     await inState(cy.page, 'ringing');
     await cy.page.reload();

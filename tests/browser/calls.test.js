@@ -6,6 +6,7 @@ import { until } from '../support/wait.js';
 import { button, CHROMIUM_ONLY, devicesOf, inState, isSounding, plays, released, useCalls } from './support/calls.js';
 import { inspect } from './support/chat-page.js';
 import { DESK, Person, PHONE } from './support/person.js';
+import { watchToasts } from './support/watch.js';
 
 useCalls();
 
@@ -22,7 +23,6 @@ test('a video call rings, connects, shrinks for chatting, and leaves a record', 
   await inState(ann.page, 'dialing');
   await inState(bo.page, 'ringing');
   await until(async () => (await bo.page.title()) === '📞 Ann is calling', 'the title names the caller');
-  await inspect(bo, 'call-ringing');
   assert.deepEqual(await devicesOf(bo.page), []);
   assert.equal(await asksBeforeLeaving(bo.page), false);
 
@@ -56,6 +56,12 @@ test('a video call rings, connects, shrinks for chatting, and leaves a record', 
   await record.locator('.bubble').dispatchEvent('contextmenu', { clientX: 600, clientY: 300 });
   await ann.page.getByRole('menuitem', { name: 'Reply' }).waitFor();
   assert.equal(await ann.page.getByRole('menuitem', { name: /Forward|Edit|Recall/ }).count(), 0);
+  await ann.page.keyboard.press('Escape');
+
+  // The inspection can take longer than the node waits for an answer, so it has a call of its own.
+  await button(ann.page, 'Video call').click();
+  await inState(bo.page, 'ringing');
+  await inspect(bo, 'call-ringing');
   await Promise.all([ann.leave(), bo.leave()]);
 });
 
@@ -77,8 +83,9 @@ test('of two tabs one sounds, a refused microphone is explained, and a missed ca
   await until(() => isSounding(second.page), 'the second tab takes over');
 
   await second.page.evaluate(() => (window.refusal = 'NotAllowedError'));
+  const toast = await watchToasts(second.page);
   await button(second.page, 'Accept').click();
-  await second.page.locator('#toast', { hasText: 'may not use the microphone' }).waitFor();
+  await toast('may not use the microphone');
   await inState(second.page, 'ringing');
 
   await button(cy.page, 'Hang up').click();

@@ -14,6 +14,7 @@ import { act, connect, inspect, useChatPage } from './support/chat-page.js';
 import { it } from './support/it.js';
 import { DESK, Person, PHONE } from './support/person.js';
 import { Visitor } from './support/site.js';
+import { watch } from './support/watch.js';
 
 useChatPage();
 
@@ -95,6 +96,7 @@ describe('the chat fits the person', () => {
     const { page } = cy;
     await cy.open('Team');
     await page.locator('#peer-status', { hasText: '3 members' }).waitFor();
+    const [status, list] = [await watch(page.locator('#peer-status')), await watch(cy.item('Team').locator('..'))];
     await di.send({
       kind: GROUP,
       target: 'team',
@@ -102,8 +104,8 @@ describe('the chat fits the person', () => {
       content: { typingContentType: 'RC:TxtMsg' },
       status: true,
     });
-    await page.locator('#peer-status', { hasText: 'Di is typing…' }).waitFor();
-    await cy.item('Team').getByText('Di is typing…').waitFor();
+    await status('Di is typing…');
+    await list(/Team.*Di is typing…/);
     await cy.item('Team').locator('.badge').waitFor({ state: 'detached' });
 
     await page.locator('#input').pressSequentially('@');

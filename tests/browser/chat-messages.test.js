@@ -7,6 +7,7 @@ import { until } from '../support/wait.js';
 import { act, holds, inspect, publish, useChatPage } from './support/chat-page.js';
 import { it } from './support/it.js';
 import { Person, PHONE } from './support/person.js';
+import { watch } from './support/watch.js';
 
 useChatPage(['bytes', 'sends', 'frames'].flatMap((name) => ['--set', `limits.${name}_per_second=0`]));
 
@@ -63,14 +64,14 @@ describe('the chat page', () => {
     const rolf = client({ url: Person.server.origin });
     t.after(() => rolf.disconnect());
     await rolf.connect(await Person.server.token('rolf'));
-    const announced = (hasText) => quin.page.locator('#announce p', { hasText });
+    const announced = await watch(quin.page.locator('#announce'));
 
     const sent = await rolf.send(text('The code is 4711', 'quin'));
-    await announced('4711').waitFor({ state: 'attached' });
+    await announced('4711');
     await rolf.recall(sent);
     await rolf.send(text('Wrong chat', 'quin'));
-    await announced('Wrong chat').waitFor({ state: 'attached' });
-    assert.equal(await announced('4711').count(), 0);
+    await announced('Wrong chat');
+    assert.equal(await quin.page.locator('#announce p', { hasText: '4711' }).count(), 0);
     await quin.leave();
   });
 
@@ -85,8 +86,9 @@ describe('the chat page', () => {
     await inspect(ed, 'settings-desk');
     await ed.page.getByRole('menuitem', { name: 'Turn the sound off' }).click();
     await ed.page.evaluate("notes = 0; localStorage.removeItem('hongyan.sounded')");
+    const announced = await watch(ed.page.locator('#announce'));
     await publish('fay', 'ed', 'RC:TxtMsg', { content: 'two' });
-    await ed.page.locator('#announce', { hasText: 'two' }).waitFor({ state: 'attached' });
+    await announced('two');
     assert.equal(await ed.page.evaluate('notes'), 0);
 
     const search = ed.page.getByRole('searchbox');

@@ -10,6 +10,7 @@ import { holds, useChatPage } from './support/chat-page.js';
 import { deliverPush } from './support/deliver-push.js';
 import { it } from './support/it.js';
 import { DESK, Person } from './support/person.js';
+import { watchToasts } from './support/watch.js';
 import { until } from '../support/wait.js';
 
 useChatPage(['--set', 'push.allow_hosts=127.0.0.1']);
@@ -42,8 +43,9 @@ describe('notifications of the chat page', () => {
     page.on('websocket', (socket) => socket.on('framesent', ({ payload }) => frames.push(String(payload))));
     await page.reload();
     await ann.enter();
+    const toast = await watchToasts(page);
     await page.locator('#ask').getByRole('button', { name: 'Turn on' }).click();
-    await page.getByText('Notifications are on.').waitFor();
+    await toast('Notifications are on.');
 
     const devtools = await context.newCDPSession(page);
     const registration = new Promise((done) =>

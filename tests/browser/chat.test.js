@@ -9,6 +9,7 @@ import { useChatPage } from './support/chat-page.js';
 import { it } from './support/it.js';
 import { Person, PHONE } from './support/person.js';
 import { cornerOpacity, drawn } from './support/picture.js';
+import { watch } from './support/watch.js';
 import { until } from '../support/wait.js';
 
 useChatPage();
@@ -35,8 +36,9 @@ describe('the chat page', () => {
     assert.deepEqual(await bo.texts(), ['Hello Dan, are you coming to the harbour tonight?', 'It starts at eight.']);
     await bo.shot('divider-phone');
 
+    const status = await watch(ann.page.locator('#peer-status'));
     await bo.page.locator('#input').pressSequentially('Yes!');
-    await ann.page.locator('#peer-status', { hasText: 'typing' }).waitFor();
+    await status('typing');
     await ann.shot('typing-desk');
     await bo.page.locator('#send').tap();
     await ann.message('Yes!').waitFor();

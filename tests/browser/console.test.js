@@ -11,6 +11,7 @@ import { Admin, Demo } from './support/console.js';
 import { it } from './support/it.js';
 import { DESK, Person, PHONE } from './support/person.js';
 import { drawn } from './support/picture.js';
+import { watchToasts } from './support/watch.js';
 
 describe('the console', () => {
   let demo;
@@ -258,8 +259,9 @@ describe('the console', () => {
     await admin.press('Ban from the chatroom: <u>Painter</u> (painter)');
     await admin.page.getByLabel('Also delete their recent messages').check();
     await admin.inspect('console-ban');
+    const toast = await watchToasts(admin.page);
     await admin.confirm('from the chatroom?', 'Ban from the chatroom');
-    await admin.page.getByText('Deleted messages: 2').waitFor();
+    await toast('Deleted messages: 2');
   });
 
   it('rows show a running ban or mute, and no dialog replaces one without naming it', async () => {

@@ -8,7 +8,7 @@ import { readFile } from 'node:fs/promises';
 import { describe } from 'node:test';
 import { publish, useChatPage } from './support/chat-page.js';
 import { it } from './support/it.js';
-import { Person, PHONE } from './support/person.js';
+import { AT_NOON, Person, PHONE } from './support/person.js';
 import { Visitor } from './support/site.js';
 import { until } from '../support/wait.js';
 
@@ -103,7 +103,7 @@ describe('the element as a built-in one', () => {
   it('takes its token and names as JSON, its own texts, and reports a click on a person', async (t) => {
     const gus = await token('gus');
     await say('hal', 'gus', 'hello');
-    const visitor = await Visitor.of(t, '<hongyan-chat with="hal" lang="de"></hongyan-chat>');
+    const visitor = await Visitor.of(t, '<hongyan-chat with="hal" lang="de"></hongyan-chat>', { device: AT_NOON });
     const { page } = visitor;
     await visitor.run((chat, token) => {
       chat.getToken = async () => Response.json({ token });

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { describe } from 'node:test';
 import { until } from '../support/wait.js';
 import { publish, useChatPage } from './support/chat-page.js';
+import { withStoppedClock } from './support/clock.js';
 import { it } from './support/it.js';
 import { Person } from './support/person.js';
 import { Visitor } from './support/site.js';
@@ -56,14 +57,18 @@ async function connectWithoutCode(t, user, attribute) {
 
 describe('the opening of the element', () => {
   it('opens the socket before getToken has returned, and uses it', async (t) => {
-    const token = await Person.server.token('ann'); // first, because an unused socket is closed after some seconds
+    const token = await Person.server.token('ann');
     const visitor = await visit(t, '<hongyan-chat></hongyan-chat>');
-    await visitor.run((chat) => {
-      chat.getToken = () => new Promise((resolve) => (window.giveToken = resolve));
-    });
-    await until(() => visitor.page.evaluate('sockets[0]?.readyState === WebSocket.OPEN'), 'the socket is open');
+    await visitor.page.clock.install();
 
-    await visitor.run((_, token) => window.giveToken(token), token);
+    // An unused socket is closed after some seconds.
+    await withStoppedClock(visitor.page, async () => {
+      await visitor.run((chat) => {
+        chat.getToken = () => new Promise((resolve) => (window.giveToken = resolve));
+      });
+      await until(() => visitor.page.evaluate('sockets[0]?.readyState === WebSocket.OPEN'), 'the socket is open');
+      await visitor.run((_, token) => window.giveToken(token), token);
+    });
     await visitor.event('ready', { user: 'ann' });
     assert.equal(await visitor.page.evaluate('sockets[0].onmessage !== null'), true);
     await visitor.leave();

@@ -9,6 +9,7 @@ import { act, connect, publish, useChatPage } from './support/chat-page.js';
 import { it } from './support/it.js';
 import { Person } from './support/person.js';
 import { Visitor } from './support/site.js';
+import { watchToasts } from './support/watch.js';
 
 useChatPage();
 
@@ -192,14 +193,15 @@ describe('the element in a site', () => {
     await page.getByRole('menuitem', { name: 'Save' }).waitFor();
     assert.equal(await page.getByRole('menuitem', { name: /Not mine|Broken|Without run/ }).count(), 0);
     await page.keyboard.press('Escape');
-    for (const [name, hasText] of Object.entries({
+    const toast = await watchToasts(page);
+    for (const [name, words] of Object.entries({
       Buy: 'It is <i>sold</i>',
       Reserve: 'It is reserved',
       Offer: 'HTTP 502',
     })) {
       await page.locator('#options').click();
       await page.getByRole('menuitem', { name }).click();
-      await page.locator('#toast', { hasText }).waitFor();
+      await toast(words);
     }
 
     assert.deepEqual((await ed.warnings()).map((line) => line.replace('hongyan-chat: ', '')).sort(), [

@@ -4,10 +4,11 @@ import assert from 'node:assert/strict';
 import { describe } from 'node:test';
 import english from '../../web/texts/en.json' with { type: 'json' };
 import { LANGUAGES } from '../../web/texts/words.js';
-import { holds, publish, useChatPage } from './support/chat-page.js';
+import { publish, useChatPage } from './support/chat-page.js';
 import { it } from './support/it.js';
-import { DESK, Person } from './support/person.js';
+import { AT_NOON, DESK, Person } from './support/person.js';
 import { Visitor } from './support/site.js';
+import { watchToasts } from './support/watch.js';
 import { until } from '../support/wait.js';
 
 useChatPage();
@@ -61,7 +62,8 @@ describe('the language of the element', () => {
 
   it('takes the texts of the site as text, and warns of a wrong one', async (t) => {
     await say('lars', 'lotte', 'Hello');
-    const visitor = await Visitor.of(t, `<hongyan-chat token="${await Person.server.token('lotte')}"></hongyan-chat>`);
+    const element = `<hongyan-chat token="${await Person.server.token('lotte')}"></hongyan-chat>`;
+    const visitor = await Visitor.of(t, element, { device: AT_NOON });
     const { page } = visitor;
     const warnings = [];
     page.on('console', (line) => line.type() === 'warning' && warnings.push(line.text()));
@@ -142,8 +144,9 @@ describe('the language of the chat page', () => {
     await context.setOffline(true);
     await page.reload();
     await page.locator('html[dir=rtl][lang=ar] #chat').waitFor();
+    const toast = await watchToasts(page);
     await choice.selectOption('ja');
-    await holds(page, "document.querySelector('#toast').textContent");
+    await toast(/./);
     assert.equal(await choice.inputValue(), 'ar');
     assert.equal(await page.evaluate("localStorage.getItem('hongyan.language')"), 'ar');
   });

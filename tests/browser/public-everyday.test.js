@@ -12,6 +12,7 @@ import { Middlebox } from './support/middlebox.js';
 import { Person, PHONE } from './support/person.js';
 import { drawn } from './support/picture.js';
 import { choose, entries, fanIn, inRoom, say, submit, supplyTokens, usePublicApp, visit } from './support/public.js';
+import { watchToasts } from './support/watch.js';
 
 const [PRIVATE, GROUP, ROOM] = [1, 3, 4];
 
@@ -172,8 +173,9 @@ describe('everyday use of a public app', () => {
     await choose(liz, 'Report…');
     await dialog(liz, 'Report Max').getByLabel('What is the problem?').fill('A fake profile');
     await liz.inspect('everyday-report');
+    const toast = await watchToasts(page);
     await submit(liz);
-    await page.getByText('Max was reported.').waitFor();
+    await toast('Max was reported.');
 
     await max.block('liz');
     await liz.say('Still there?');

@@ -9,6 +9,7 @@ import { agree, dialog, notice, press, shows } from './support/contacts.js';
 import { it } from './support/it.js';
 import { Person, PHONE } from './support/person.js';
 import { choose, fanIn, inRoom, menuOf, say, submit, token, usePublicApp, visit } from './support/public.js';
+import { watchToasts } from './support/watch.js';
 
 const [GROUP, ROOM] = [3, 4];
 const STORE_NOTHING = 'hello ack ping visibility blocks groups profile users history room_join room_info'.split(' ');
@@ -63,8 +64,9 @@ describe('a public app', () => {
     await act(bo.message('Buy followers'), 'Report…');
     await dialog(bo, 'Report this message').getByLabel('What is wrong with it?').fill('Spam');
     await bo.inspect('public-report');
+    const toast = await watchToasts(bo.page);
     await submit(bo);
-    await bo.page.getByText('The message was reported.').waitFor();
+    await toast('The message was reported.');
 
     await mo.page.locator('.line', { hasText: 'Pay Eve' }).click({ button: 'right' });
     await mo.page.getByRole('menuitem', { name: 'Delete for everyone' }).click();
@@ -158,8 +160,9 @@ describe('a public app', () => {
     await press(people, 'Ban… Troll');
     await dialog(mia, 'Ban Troll').getByLabel('Also delete their messages of the last 24 hours').check();
     await mia.inspect('public-purge');
+    const toast = await watchToasts(mia.page);
     await submit(mia);
-    await mia.page.getByText(/Troll is banned\. \d messages? w\w+ deleted\./).waitFor();
+    await toast(/Troll is banned\. \d messages? w\w+ deleted\./);
     await shows(gus.page.locator('.message .text'), ['Calm down']);
     await people.getByText('Troll').first().waitFor({ state: 'detached' });
     await troll.page.getByRole('status').getByText('你已被聊天室“arena”封禁。').waitFor();

@@ -7,6 +7,7 @@ import { button, CHROMIUM_ONLY, devicesOf, inState, isSounding, released, useCal
 import { App } from '../support/embed.js';
 import { token } from '../support/public.js';
 import { Visitor } from '../support/site.js';
+import { watchToasts } from '../support/watch.js';
 
 useCalls();
 
@@ -18,7 +19,6 @@ async function visit(t, user, attributes) {
 
 const dial = ({ page }) => button(page, 'Voice call').click();
 const hasNoCall = ({ page }) => page.locator('.call').waitFor({ state: 'detached' });
-const toast = ({ page }, hasText) => page.locator('#toast', { hasText }).waitFor();
 
 test('a wider or narrower token ends a call in /embed only if it lacks calls', CHROMIUM_ONLY, async (t) => {
   const ann = await visit(t, 'ann', 'with="bo"');
@@ -44,8 +44,9 @@ test('a wider or narrower token ends a call in /embed only if it lacks calls', C
   await ann.page.getByText('Their microphone is off').waitFor();
   assert.equal(bo.events('call').filter(({ state }) => state === 'ended').length, 0);
 
+  const toast = await watchToasts(bo.page);
   await setScope({ private: ['ann'] });
-  await toast(bo, 'A call with this person is not possible');
+  await toast('A call with this person is not possible');
   await Promise.all([released(bo.page), released(ann.page)]);
 });
 
@@ -74,9 +75,10 @@ test('a call in a muted chat is silent, and a declined one is read and has no to
   const [eve, fay] = await Promise.all([visit(t, 'eve', 'with="fay"'), visit(t, 'fay', 'floating')]);
   await dial(eve);
   await fay.event('unread', { total: 1 });
+  const toast = await watchToasts(eve.page);
   await button(fay.page, 'Decline').click();
   await fay.event('unread', { total: 0 });
-  await toast(eve, 'Declined');
+  await toast('Declined');
   assert.equal(await fay.page.locator('#toast').textContent(), '');
 
   await fay.run(async (chat) => {
@@ -100,8 +102,9 @@ test('a call goes on without a camera, keeps screen and sound on, and returns th
       return { release: () => window.locks-- };
     };
   });
+  const [toastOfGus, toastOfHal] = [await watchToasts(gus.page), await watchToasts(hal.page)];
   await button(gus.page, 'Video call').click();
-  await toast(gus, 'The call goes on with sound');
+  await toastOfGus('The call goes on with sound');
   await button(gus.page, 'Hang up').click();
   await hal.page.locator('.call-record[data-outcome="missed"]').waitFor();
 
@@ -109,7 +112,7 @@ test('a call goes on without a camera, keeps screen and sound on, and returns th
   await hal.page.locator('#recording').waitFor();
   await dial(gus);
   await button(hal.page, 'Accept').click();
-  await toast(hal, 'The recording was discarded');
+  await toastOfHal('The recording was discarded');
   await button(gus.page, 'Hang up').click();
   await hasNoCall(hal);
 
@@ -118,7 +121,7 @@ test('a call goes on without a camera, keeps screen and sound on, and returns th
   await gus.page.evaluate(() => (window.lacksCamera = false));
   await button(gus.page, 'Video call').click();
   await button(hal.page, 'Accept').click();
-  await toast(hal, 'The call goes on with sound');
+  await toastOfHal('The call goes on with sound');
   await inState(hal.page, 'connected');
   assert.deepEqual(await devicesOf(hal.page), ['audio']);
   assert.equal(await hal.page.evaluate(() => window.locks), 1);

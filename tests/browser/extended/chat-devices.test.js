@@ -6,6 +6,7 @@ import { publish, useChatPage } from '../support/chat-page.js';
 import { it } from '../support/it.js';
 import { invited } from '../support/logins.js';
 import { DESK, Person } from '../support/person.js';
+import { watchToasts } from '../support/watch.js';
 import { until } from '../../support/wait.js';
 
 useChatPage();
@@ -62,8 +63,9 @@ describe('an open chat page', () => {
     });
     await page.reload();
     await gus.enter();
+    const toast = await watchToasts(page);
     await page.locator('#ask').getByRole('button', { name: 'Turn on' }).click();
-    await page.getByText('Notifications are on while this page is open.').waitFor();
+    await toast('Notifications are on while this page is open.');
     await page.evaluate('document.hasFocus = () => false');
     await publish('hal', 'gus', 'RC:TxtMsg', { content: 'Are you there?' });
     const shown = () => page.evaluate('[...shown].map(({ title, body }) => `${title}: ${body}`).join()');

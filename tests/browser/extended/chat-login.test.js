@@ -6,6 +6,7 @@ import { inspect, publish, useChatPage } from '../support/chat-page.js';
 import { it } from '../support/it.js';
 import { enter, logIn } from '../support/logins.js';
 import { DESK, Person } from '../support/person.js';
+import { watchToasts } from '../support/watch.js';
 
 useChatPage(['--dev-login=false']);
 
@@ -73,8 +74,9 @@ describe('the chat page with a token', () => {
     await fay.say('copy\nme');
     await fay.marked('copy', 'Sent');
     await fay.message('copy').locator('.bubble').click({ button: 'right' });
+    const toast = await watchToasts(fay.page);
     await fay.page.getByRole('menuitem', { name: 'Copy' }).click();
-    await fay.page.getByText('Copied').waitFor();
+    await toast('Copied');
     await fay.page.locator('#input').press('ControlOrMeta+V');
     assert.equal(await fay.page.inputValue('#input'), 'copy\nme');
     await fay.page.locator('[data-language]:visible').selectOption('zh');

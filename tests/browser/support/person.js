@@ -11,6 +11,10 @@ const shots = join(import.meta.dirname, '../shots');
 export const DESK = { viewport: { width: 1280, height: 800 } };
 export const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true, deviceScaleFactor: 2 };
 
+/** A desktop in the time zone where it is noon, so that the date does not change during a test. */
+const hoursPastNoon = new Date().getUTCHours() - 12;
+export const AT_NOON = { ...DESK, timezoneId: `Etc/GMT${hoursPastNoon < 0 ? '' : '+'}${hoursPastNoon}` };
+
 /** Runs in the page: waits for its next rendering, which follows a change after 10 ms, and for the end of all transitions. */
 async function settled() {
   await new Promise((done) => setTimeout(() => requestAnimationFrame(done), 20));

@@ -8,7 +8,7 @@ import { createHash, randomBytes } from 'node:crypto';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { NodeProcess, binary } from '../../support/node-process.js';
+import { KEEP_ALIVE, NodeProcess, binary } from '../../support/node-process.js';
 import { freePort } from '../../support/ports.js';
 import { until } from '../../support/wait.js';
 
@@ -18,7 +18,7 @@ export class Server extends NodeProcess {
   #folder = '';
 
   /** Environment of `hongyan`. Without the sample group, new users have no conversations. */
-  env = { HONGYAN_GROUPS_SAMPLE: 'false' };
+  env = { HONGYAN_GROUPS_SAMPLE: 'false', HONGYAN_SESSIONS_HELLO_TIMEOUT: String(KEEP_ALIVE) };
 
   /** @param {string[]} [flags] additional arguments of `hongyan` */
   static async start(flags = []) {
