@@ -22,6 +22,8 @@ pub enum Fault {
     ForgetKnown,
     /// Sends a cursor with a page that covers everything that the node has.
     EagerPage,
+    /// Sends a cursor that covers a message before its sender has the answer.
+    EagerCursor,
     /// Forwards only its own facts.
     OwnFactsOnly,
     /// Numbers facts and messages together.

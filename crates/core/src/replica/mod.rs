@@ -305,7 +305,7 @@ impl Replica {
         self.online.link_down(turn, peer);
 
         // Answers that waited for this peer may be due now.
-        self.acknowledgements.advance(turn, &self.replication);
+        self.answer_replicated(turn);
     }
 
     /// A device connects. Its session begins once the store has admitted it.
@@ -373,7 +373,7 @@ impl Replica {
 
         self.unconfirmed.read(turn);
         self.replication.stored(turn, new, &mut self.writer);
-        self.acknowledgements.advance(turn, &self.replication);
+        self.answer_replicated(turn);
 
         // Some requests have waited for these items.
         self.serve_waiting(turn);
@@ -388,7 +388,12 @@ impl Replica {
 
         match self.acknowledgements.stored(turn, item, &self.replication) {
             // The session that has made an amendment gets it like all others, with its time.
-            Some(Caller::Session(session, _)) if item.amendment().is_none() => Some(session),
+            Some(Caller::Session(session, _)) if item.amendment().is_none() => {
+                if self.acknowledgements.is_replicating(item.id) {
+                    self.sessions.await_answer(session, item);
+                }
+                Some(session)
+            }
             _ => None,
         }
     }
@@ -472,7 +477,7 @@ impl Replica {
             }
             Frame::Have(have) => {
                 self.replication.on_have(turn, from, have, &mut self.writer);
-                self.acknowledgements.advance(turn, &self.replication);
+                self.answer_replicated(turn);
             }
             // A status message, such as a typing indicator, is not stored. It is dropped while the peer may
             // know of a ban that this node cannot store or read.

@@ -52,7 +52,7 @@ impl Replica {
             self.writer.request_read();
         }
 
-        self.acknowledgements.advance(turn, &self.replication);
+        self.answer_replicated(turn);
         self.serve_waiting(turn);
 
         if turn.steady.since(self.checked) >= CHECK_EVERY {

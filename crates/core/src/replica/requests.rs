@@ -208,6 +208,8 @@ impl Replica {
         let state = match &session.lookup {
             Lookup::Running(_) => return ControlFlow::Break(()),
             Lookup::Done(state) => Some(state.clone()),
+            // `answer_replicated` continues with these requests.
+            Lookup::None if session.is_cursor_overdue() => return ControlFlow::Break(()),
             Lookup::None => None,
         };
         let Some((number, request)) = session.requests.pop_front() else { return ControlFlow::Break(()) };
@@ -261,6 +263,15 @@ impl Replica {
             self.serve(turn, id);
         }
         self.serve_hang_ups(turn);
+    }
+
+    /// Sends the answers that no longer wait for other nodes, and continues with what has waited for them.
+    pub(super) fn answer_replicated(&mut self, turn: &mut Turn) {
+        for (id, item) in self.acknowledgements.advance(turn, &self.replication) {
+            if self.sessions.answered(turn, id, item) {
+                self.serve(turn, id);
+            }
+        }
     }
 
     /// Repeats the reads that have failed.

@@ -11,7 +11,8 @@
 //! connection.
 //!
 //! Delivery waits in two further cases. A session is *held* until its device has named its cursor. A user is
-//! *in doubt* while the node checks a ban or a similar fact, see [`doubts`].
+//! *in doubt* while the node checks a ban or a similar fact, see [`doubts`]. Cursors also wait for
+//! the answers to the session's own messages, see [`unanswered`].
 //!
 //! A session whose token may not read the mailbox gets no entries, and its cursor stays where it is.
 //!
@@ -23,6 +24,7 @@ mod doubts;
 pub(super) mod group_changes;
 mod live;
 pub(super) mod permission_changes;
+mod unanswered;
 pub(super) mod user;
 
 use super::{
@@ -41,6 +43,7 @@ use std::{
     collections::{BTreeMap, BTreeSet, VecDeque},
     sync::Arc,
 };
+use unanswered::Unanswered;
 use user::User;
 
 /// Where a session gets its entries from.
@@ -50,7 +53,8 @@ enum Feed {
     Opening,
     /// A page is being read.
     Reading,
-    /// The next page waits: the client has to acknowledge more, the session is held, or its user is in doubt.
+    /// The next page waits: the client has to acknowledge more, the session is held, its user is in doubt, or
+    /// its cursor waits for an answer.
     Paused(Resume),
     /// New items are sent at once.
     Live,
@@ -90,6 +94,7 @@ pub(super) struct Session {
     amendments: bool,
     /// Whether a new cursor is due.
     needs_cursor: bool,
+    unanswered: Unanswered,
     /// Requests that are not answered yet, in order. The first one may wait for a check.
     pub requests: VecDeque<(u64, Request)>,
     pub lookup: Lookup,
@@ -177,6 +182,7 @@ impl Sessions {
             window: if open.window == Open::HELD { 0 } else { open.window.max(1) as usize },
             amendments: open.amendments,
             needs_cursor: false,
+            unanswered: Unanswered::default(),
             requests: VecDeque::new(),
             lookup: Lookup::None,
             last_message: None,
@@ -308,7 +314,8 @@ impl Sessions {
         let has_room =
             session.unacked.len() * 2 <= session.window && session.unacked_bytes * 2 <= self.window_bytes;
         let is_in_doubt = self.doubts.contains_key(&session.user);
-        if !has_room || is_in_doubt || session.is_held() || !matches!(session.feed, Feed::Paused(_)) {
+        let must_wait = is_in_doubt || session.is_held() || !session.unanswered.is_empty();
+        if !has_room || must_wait || !matches!(session.feed, Feed::Paused(_)) {
             return;
         }
 

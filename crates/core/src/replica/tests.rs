@@ -8,6 +8,7 @@ mod order;
 mod room_members;
 mod rooms;
 mod runs;
+mod second_copy;
 mod shared_store;
 mod trouble;
 

@@ -9,6 +9,8 @@
 //! eighth one with `snapshots`, and every ninth one with `repairs`. Every tenth has one with `clocks`, and a
 //! quarter of those have a single node. Every twentieth has one with `calls`.
 //!
+//! In half of the runs of each kind, `ok` waits for a second copy. [`REPLICATED`] is added to their seeds.
+//!
 //! * `SIM_SEED=n` replays one run.
 //! * `SIM_RUNS=n` sets the number of runs, 2,000 by default. `SIM_FIRST=n` sets the first seed.
 
@@ -38,8 +40,9 @@ mod watch;
 mod world;
 
 use crate::{model::NodeId, replica::Fault};
+use rng::Rng;
 use std::time::Duration;
-use world::{Failure, World};
+use world::{Failure, REPLICATED, World};
 
 fn run(seed: u64, fault: Option<Fault>) -> Result<(), Failure> {
     run_in(World::new(seed, fault))
@@ -131,7 +134,7 @@ fn setting(name: &str) -> Option<u64> {
 }
 
 /// Seeds of faults that were fixed.
-const FIXED: [u64; 11] = [
+const FIXED: [u64; 14] = [
     3_006_502,
     20_029_344,
     30_073_333,
@@ -143,6 +146,9 @@ const FIXED: [u64; 11] = [
     14_957,
     1_798_762_430,
     1_799_176_630,
+    REPLICATED + 41,
+    REPLICATED + 74,
+    REPLICATED + 94,
 ];
 
 #[test]
@@ -230,6 +236,7 @@ fn check_seeds(run: fn(u64, Option<Fault>) -> Result<(), Failure>, step: usize, 
     let first = setting("SIM_FIRST").unwrap_or(0);
     let failed: Vec<_> = (first..first + setting("SIM_RUNS").unwrap_or(2_000))
         .step_by(step)
+        .map(|seed| if Rng::new(seed ^ 11).chance(500) { seed + REPLICATED } else { seed })
         .chain(fixed.iter().copied())
         .filter_map(|seed| Some((seed, run(seed, None).err()?)))
         .inspect(|(seed, why)| eprintln!("SIM_SEED={seed}: {why}"))

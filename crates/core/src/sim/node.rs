@@ -21,6 +21,8 @@ pub struct Node {
     pub store: MemoryStore,
     /// Whether other nodes use the same store.
     pub shares_store: bool,
+    /// See [`Options::replicated`].
+    pub replicated: bool,
     pub replica: Option<Replica>,
     /// The batch that the disk is writing.
     pub append: Option<Batch>,
@@ -76,6 +78,7 @@ impl Node {
             id,
             store,
             shares_store: false,
+            replicated: false,
             replica: None,
             append: None,
             waiting_since: map(),
@@ -117,6 +120,7 @@ impl Node {
         let store = self.shares_store.then_some(1);
         let options = Options {
             founders: self.founders,
+            replicated: self.replicated,
             store,
             doubtful: self.doubtful.clone(),
             required: self.required.clone(),

@@ -2,7 +2,7 @@
 
 use super::{
     Failure, repairs, run, run_moderated, run_troubled, run_with_clocks, run_with_contacts, run_with_imports,
-    run_with_readers, run_with_snapshots,
+    run_with_readers, run_with_snapshots, world::REPLICATED,
 };
 use crate::replica::Fault;
 
@@ -27,6 +27,7 @@ const PLANTED: &[(&str, Fault, Run, u64)] = &[
     ("R4:", Fault::NewestCheckpoint, run, 0),
     ("R4:", Fault::ForgetKnown, run, 0),
     ("R4:", Fault::EagerPage, run, 0),
+    ("R4:", Fault::EagerCursor, run, REPLICATED + 41),
     ("R4:", Fault::StoreAgain, run, 0),
     ("R4:", Fault::CommonNumbers, run, 0),
     ("R5:", Fault::ForgetLate, run, 0),

@@ -24,6 +24,9 @@ use std::{
 
 /// When the simulation begins.
 pub const BEGIN: Timestamp = Timestamp(1_800_000_000_000_000);
+/// From this seed on, `ok` waits for a second copy, as with `replication.acks = 1`. Such a run begins like
+/// that of the seed without this number.
+pub const REPLICATED: u64 = 1_000_000_000_000;
 pub const LIMITS: GroupLimits = GroupLimits { each: 4, all: 9, counted: 10_000, newest_checkpoint: false };
 
 /// A user joins or leaves a group. Two nodes can accept both at the same time.
@@ -62,6 +65,8 @@ pub struct World {
     pub recalled: Set<RecallKey>,
     /// What every item number stands for.
     pub numbers: Map<ItemId, Arc<Item>>,
+    /// Whether `ok` waits for a second copy.
+    replicated: bool,
     /// Whether nodes delete old items.
     pub retention: bool,
     /// Only items that were accepted before this may be deleted.
@@ -126,6 +131,8 @@ pub type Failure = String;
 
 impl World {
     pub fn new(seed: u64, fault: Option<Fault>) -> Self {
+        let replicated = seed >= REPLICATED;
+        let seed = seed % REPLICATED;
         let mut rng = Rng::new(seed);
         let count = [2, 3, 3, 4][rng.below(4)];
         let users: Vec<_> =
@@ -155,6 +162,7 @@ impl World {
             changes: BTreeSet::new(),
             recalled: set(),
             numbers: map(),
+            replicated,
             retention,
             trimmed: Timestamp::ZERO,
             repaired: false,
@@ -211,6 +219,7 @@ impl World {
         let store = store.unwrap_or_else(|| self.store());
         let mut node = Node::new(id, store, self.fault, founders);
         node.shares_store = shares_store;
+        node.replicated = self.replicated;
         node.ahead = Duration::from_micros(self.rng.below(2_000_000) as u64);
         node.start(self.now);
         self.nodes.push(node);

@@ -16,7 +16,7 @@ use crate::{
     log::{Item, ItemId},
     model::Timestamp,
     replica::{
-        Answer, Caller, Effect, Turn,
+        Answer, Caller, Effect, SessionId, Turn,
         replication::{FullNodes, Replication},
         revocations::ends_access,
     },
@@ -127,19 +127,30 @@ impl Acknowledgements {
         }
     }
 
+    /// Whether the answer for the item that was stored last waits for other nodes.
+    pub fn is_replicating(&self, item: ItemId) -> bool {
+        self.replicating.back().is_some_and(|waiting| waiting.item == item)
+    }
+
     /// How many answers wait for other nodes.
     pub fn replicating(&self) -> usize {
         self.replicating.len()
     }
 
     /// Answers the requests whose items other nodes have stored by now, or whose deadline has passed.
-    pub fn advance(&mut self, turn: &mut Turn, replication: &Replication) {
+    /// Returns the sessions that were answered, with their items.
+    pub fn advance(&mut self, turn: &mut Turn, replication: &Replication) -> Vec<(SessionId, ItemId)> {
+        let mut answered = Vec::new();
         self.replicating.retain(|waiting| {
             let is_answered = waiting.has_enough_copies(turn.steady, self.replicated, replication);
             if is_answered {
                 turn.push(Effect::Reply(waiting.caller, Ok(waiting.answer.clone())));
+                if let Caller::Session(session, _) = waiting.caller {
+                    answered.push((session, waiting.item));
+                }
             }
             !is_answered
         });
+        answered
     }
 }

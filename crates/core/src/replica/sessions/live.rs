@@ -100,7 +100,7 @@ impl Sessions {
                     cursor.add(earlier.id);
                 }
                 cursor.merge(&session.known);
-                turn.push(Effect::Cursor(*id, session.sent, cursor.clone().into()));
+                session.send_cursor(turn, *id, cursor.clone().into());
 
                 session.needs_cursor = false;
                 session.feed = Feed::Paused(Resume::After {
@@ -132,7 +132,7 @@ impl Sessions {
             if !common.includes(&session.known) && self.fault != Some(Fault::ForgetKnown) {
                 Arc::make_mut(&mut cursor).merge(&session.known);
             }
-            turn.push(Effect::Cursor(id, session.sent, cursor));
+            session.send_cursor(turn, id, cursor);
         }
     }
 
@@ -178,7 +178,7 @@ impl Sessions {
 
 impl Session {
     /// Whether the session is live and has a mailbox, and its device wants this item and lacks it.
-    fn awaits(&self, item: &Item) -> bool {
+    pub(super) fn awaits(&self, item: &Item) -> bool {
         matches!(self.feed, Feed::Live)
             && self.rights.has_mailbox()
             && !self.known.covers(item.id)
