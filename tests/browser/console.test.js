@@ -6,6 +6,7 @@ import { after, before, describe } from 'node:test';
 import { ulid } from '../../sdk/js/ulid.js';
 import { apiUpload } from '../services/support/files.js';
 import { open } from '../support/frame-client.js';
+import { publishText } from '../support/server-api.js';
 import { launch } from './support/browser.js';
 import { Admin, Demo } from './support/console.js';
 import { it } from './support/it.js';
@@ -101,12 +102,7 @@ describe('the console', () => {
       verifyBlacklist: '1',
     };
     await demo.server.api('message/private/publish', blocked);
-    await demo.server.api('message/private/publish', {
-      fromUserId: 'p10',
-      toUserId: 'p11',
-      objectName: 'RC:TxtMsg',
-      content: '{"content":"Lunch?"}',
-    });
+    await publishText(demo.server, 'private', 'p10', 'p11', 'Lunch?');
     await admin.open('Messages');
     await admin.page.getByLabel('Sender').fill('p10');
     await admin.page.getByLabel('Receiver').fill('p11');

@@ -6,16 +6,13 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { describe } from 'node:test';
-import { publish, useChatPage } from './support/chat-page.js';
+import { publish, say, token, useChatPage } from './support/chat-page.js';
 import { it } from './support/it.js';
-import { AT_NOON, Person, PHONE } from './support/person.js';
+import { AT_NOON, PHONE } from './support/person.js';
 import { Visitor } from './support/site.js';
 import { until } from '../support/wait.js';
 
 useChatPage();
-
-const token = (user) => Person.server.token(user, user[0].toUpperCase() + user.slice(1));
-const say = (from, to, words) => publish(from, to, 'RC:TxtMsg', { content: words });
 
 const TONES = `<script>
   window.tones = 0;

@@ -3,15 +3,13 @@
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';
 import { until } from '../support/wait.js';
-import { publish, useChatPage } from './support/chat-page.js';
+import { say, useChatPage } from './support/chat-page.js';
 import { withStoppedClock } from './support/clock.js';
 import { it } from './support/it.js';
 import { Person } from './support/person.js';
 import { Visitor } from './support/site.js';
 
 useChatPage();
-
-const say = (from, to, words) => publish(from, to, 'RC:TxtMsg', { content: words });
 
 /** Runs in the page: records its `sockets`, and the frames that they have `sent` and `received`. */
 function recordSockets() {

@@ -5,16 +5,13 @@ import { describe } from 'node:test';
 import { text } from '../support/sdk-client.js';
 import { jwt } from '../support/signing.js';
 import { until } from '../support/wait.js';
-import { act, connect, publish, useChatPage } from './support/chat-page.js';
+import { act, connect, say, token, useChatPage } from './support/chat-page.js';
 import { it } from './support/it.js';
 import { Person } from './support/person.js';
 import { Visitor } from './support/site.js';
 import { watchToasts } from './support/watch.js';
 
 useChatPage();
-
-const token = (user) => Person.server.token(user, user[0].toUpperCase() + user.slice(1));
-const say = (from, to, words) => publish(from, to, 'RC:TxtMsg', { content: words });
 
 /**
  * Opens a page that records its `warnings`, the types of the frames that it has `sent`, and its reports of

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { describe } from 'node:test';
 import english from '../../web/texts/en.json' with { type: 'json' };
 import { LANGUAGES } from '../../web/texts/words.js';
-import { publish, useChatPage } from './support/chat-page.js';
+import { say, useChatPage } from './support/chat-page.js';
 import { it } from './support/it.js';
 import { AT_NOON, DESK, Person } from './support/person.js';
 import { Visitor } from './support/site.js';
@@ -12,8 +12,6 @@ import { watchToasts } from './support/watch.js';
 import { until } from '../support/wait.js';
 
 useChatPage();
-
-const say = (from, to, content) => publish(from, to, 'RC:TxtMsg', { content });
 
 describe('the language of the element', () => {
   it('is requested together with the code, and no other one is', async (t) => {

@@ -1,12 +1,11 @@
 /** Registrations, and what the answers of a Web Push service do to them. */
 
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { after, before, describe, test } from 'node:test';
 import { statusOf } from '../support/admin.js';
 import { Device } from '../support/frame-client.js';
-import { binary } from '../support/node-process.js';
+import { runCommand } from '../support/node-process.js';
 import { environment } from '../support/real-node.js';
 import { call } from '../support/server-api.js';
 import { until } from '../support/wait.js';
@@ -25,13 +24,9 @@ after(async () => {
   await cluster.stop();
 });
 
-function hongyan(...args) {
-  return new Promise((done) => {
-    const all = [...args, '--admin-listen', new URL(node.admin).host];
-    execFile(binary, all, { env: environment }, (error, stdout, stderr) =>
-      done({ code: error?.code ?? 0, output: stdout + stderr }),
-    );
-  });
+async function hongyan(...words) {
+  const { code, text } = await runCommand([...words, '--admin-listen', new URL(node.admin).host], environment);
+  return { code, output: text };
 }
 
 test('invalid registrations are refused with the name of their field', async () => {
