@@ -52,6 +52,8 @@ missing_for_main() {
     { has cc && has make; } || echo build-essential
     has node || ! apt_has_new_node || echo nodejs npm
     has_chromium || echo chromium
+    # It makes the browser tests faster. Ubuntu has no such package.
+    has chromium-headless-shell || ! grep -qsx ID=debian /etc/os-release || echo chromium-headless-shell
     # The tests start servers of their own.
     has_postgres initdb || echo postgresql
     has_postgres psql || echo postgresql-client

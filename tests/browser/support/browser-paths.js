@@ -29,5 +29,8 @@ export const chromiumPath =
     ['Chromium.app/Contents/MacOS/Chromium', 'Google Chrome.app/Contents/MacOS/Google Chrome'],
   );
 
+/** Chromium without its windows and services. */
+export const shellPath = process.env.CHROMIUM ? undefined : find(['chromium-headless-shell'], []);
+
 export const firefoxPath =
   chosen('FIREFOX') || find(['firefox-esr', 'firefox'], ['Firefox.app/Contents/MacOS/firefox']);

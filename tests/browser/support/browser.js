@@ -4,7 +4,7 @@
 
 import { createRequire } from 'node:module';
 import { DEADLINE } from '../../support/wait.js';
-import { chromiumPath, firefoxPath } from './browser-paths.js';
+import { chromiumPath, firefoxPath, shellPath } from './browser-paths.js';
 
 // `import` would scan the whole package for its exports, in each file of tests.
 const { chromium, firefox } = createRequire(import.meta.url)('playwright-core');
@@ -27,6 +27,18 @@ const AS_IN_PLAYWRIGHT = [
   'OptimizationHints', 'PaintHolding', 'ThirdPartyStoragePartitioning', 'Translate',
 ];
 
+/**
+ * These files of tests use the headless shell if it is installed, because it needs less CPU time. It cannot install apps, and it denies
+ * notifications, so the chat page does not offer them.
+ */
+const IN_SHELL = [
+  'chat', 'chat-files', 'chat-messages', 'chat-search', 'chat-text', 'chat-writing', 'console', 'contacts', 'element', 'element-builtin', 'element-site',
+  'groups', 'hosted-groups', 'public', 'public-everyday', 'uploads',
+  'extended/chat-content', 'extended/chat-messages', 'extended/chat-search', 'extended/chat-text', 'extended/console', 'extended/contacts',
+  'extended/element', 'extended/groups', 'extended/host-pages', 'extended/hosted-groups',
+];
+const usesShell = shellPath && IN_SHELL.some((name) => process.argv[1]?.endsWith(`/browser/${name}.test.js`));
+
 /** @param {string[]} [flags] additional arguments of Chromium @param {object} [preferences] additional ones of Firefox */
 export async function launch(flags = [], preferences = {}) {
   const browser = await start(flags, preferences);
@@ -39,7 +51,7 @@ function start(flags, preferences) {
   // This channel drives an ordinary Firefox, with WebDriver BiDi.
   // Keep Playwright at 1.64: later versions send `emulation.setMediaFeaturesOverride`, which Firefox ESR 153 rejects.
   if (isFirefox) return firefox.launch({ channel: 'moz-firefox', executablePath: firefoxPath, firefoxUserPrefs: { ...PREFERENCES, ...preferences } });
-  return chromium.launch(chromiumOptions(flags));
+  return chromium.launch(chromiumOptions(flags, usesShell ? shellPath : chromiumPath));
 }
 
 /** Starts Chromium with a profile that outlasts it. @param {string} profile its directory @param {import('playwright-core').BrowserContextOptions} options */
@@ -50,10 +62,10 @@ export async function launchWithProfile(profile, options) {
 }
 
 /** @param {string[]} flags */
-function chromiumOptions(flags) {
-  if (!chromiumPath) throw new Error('Chromium not found. Install it, or set CHROMIUM to its path');
+function chromiumOptions(flags, executablePath = chromiumPath) {
+  if (!executablePath) throw new Error('Chromium not found. Install it, or set CHROMIUM to its path');
   return {
-    executablePath: chromiumPath,
+    executablePath,
     args: [
       '--disable-gpu', '--disable-quic', '--no-first-run',
       '--disable-background-networking', '--disable-component-update', '--disable-sync',
