@@ -4,6 +4,8 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { describe, test } from 'node:test';
+import { job } from '../support/admin.js';
+import { unlessLong } from '../support/needs.js';
 import { until } from '../support/wait.js';
 import { history } from './support/backend.js';
 import { start } from './support/features.js';
@@ -39,6 +41,22 @@ async function texts(node, userId, targetId) {
     startTime = data.at(-1).msgTime;
   }
 }
+
+const importWithFiles = (node, { host }, lines) =>
+  migrate(node, 'messages', [file(node, lines), '--url', node.url, '--private-files-from', host]);
+
+const contents = async (bo) => (await bo.history(1, 'ann')).messages.map(({ content }) => content);
+
+const recall = (node, messageUID) =>
+  node.backend.call('message/recall', {
+    fromUserId: 'ann',
+    targetId: 'bo',
+    conversationType: 1,
+    messageUID,
+    sentTime: 1,
+  });
+
+const ends = (link) => until(async () => (await download(link)).status === 410, 'the end of the link');
 
 describe('the sources of hongyan migrate', { concurrency: true }, () => {
   test('the query pages through periods and equal times, within the rate limit', async (t) => {
@@ -107,24 +125,14 @@ describe('the sources of hongyan migrate', { concurrency: true }, () => {
     const host = await serve(t, ({ url }, response) => response.end(url));
     const photo = (id, n, path) =>
       line(id, NOW - DAY + n, { classname: 'RC:ImgMsg', content: { imageUri: `http://${host.host}/${path}` } });
-    const run = (...lines) =>
-      migrate(node, 'messages', [file(node, lines), '--url', node.url, '--private-files-from', host.host]);
-    const recall = (messageUID) =>
-      node.backend.call('message/recall', {
-        fromUserId: 'ann',
-        targetId: 'bo',
-        conversationType: 1,
-        messageUID,
-        sentTime: 1,
-      });
-    const ends = (link) => until(async () => (await download(link)).status === 410, 'the end of the link');
+    const run = (...lines) => importWithFiles(node, host, lines);
     const bo = await users.connect(node, 'bo');
-    const links = async () => (await bo.history(1, 'ann')).messages.map(({ content }) => content?.imageUri);
+    const links = async () => (await contents(bo)).map((content) => content?.imageUri);
 
     await run(photo('first', 0, 'twice'), photo('second', 1, 'twice'), photo('third', 2, 'once'));
     const [twice, , once] = await links();
-    await recall('first');
-    await recall('third');
+    await recall(node, 'first');
+    await recall(node, 'third');
     await ends(once);
     await assertContent(twice, Buffer.from('/twice'));
 
@@ -134,6 +142,75 @@ describe('the sources of hongyan migrate', { concurrency: true }, () => {
     await run(photo('fourth', 4, 'twice'));
     await assertContent((await links()).at(-1), Buffer.from('/twice'));
   });
+
+  test('a copy also ends with a quote or a message of a custom class, and not before', async (t) => {
+    const { node, users } = await start(t);
+    const host = await serve(t, ({ url }, response) => response.end(url));
+    const link = (path) => `http://${host.host}/${path}`;
+    const quote = { content: 'Look', objName: 'RC:ImgMsg', referMsg: { imageUri: link('quoted') } };
+    const lines = [
+      line('photo', NOW - DAY, { classname: 'RC:ImgMsg', content: { imageUri: link('shared') } }),
+      line('card', NOW - DAY + 1, { classname: 'App:Card', content: { picture: link('shared') } }),
+      line('quote', NOW - DAY + 2, { classname: 'RC:ReferenceMsg', content: quote }),
+    ];
+    await importWithFiles(node, host, lines);
+    const [, card, quoting] = await contents(await users.connect(node, 'bo'));
+
+    await recall(node, 'photo');
+    await recall(node, 'quote');
+    await ends(quoting.referMsg.imageUri);
+    await assertContent(card.picture, Buffer.from('/shared'));
+
+    await recall(node, 'card');
+    await ends(card.picture);
+  });
+
+  test(
+    'copies stay if their messages are older than what an earlier retention has deleted',
+    { skip: unlessLong },
+    async (t) => {
+      const second = (1 / 86_400).toFixed(8);
+      const { node, users } = await start(t, {
+        settings: () => ({ 'retention.messages': second, 'retention.unsent': 0 }),
+      });
+      const host = await serve(t, ({ url }, response) => response.end(url));
+      await (
+        await users.connect(node, 'ann')
+      ).send({ kind: 1, target: 'bo', type: 'RC:TxtMsg', content: { content: 'expires' } });
+      const before = await users.connect(node, 'bo');
+      await until(async () => {
+        await job(node, 'retention').run();
+        return (await contents(before)).length === 0;
+      }, 'the deletion');
+      await node.kill();
+      node.group.settings['retention.messages'] = 0;
+      await node.start();
+
+      const photo = (_, n) => {
+        const content = { imageUri: `http://${host.host}/${n}` };
+        return line(`photo${n}`, NOW - DAY + n, {
+          targetId: `user${Math.floor(n / 100)}`,
+          classname: 'RC:ImgMsg',
+          content,
+        });
+      };
+      const last = line('last', NOW - DAY + 900, {
+        classname: 'RC:ImgMsg',
+        content: { imageUri: `http://${host.host}/last` },
+      });
+      await importWithFiles(node, host, [...Array.from({ length: 900 }, photo), last]);
+      // Its end shows that the node has checked the earlier files.
+      const [{ imageUri }] = await contents(await users.connect(node, 'bo'));
+      await recall(node, 'last');
+      await ends(imageUri);
+
+      for (let n = 0; n < 9; n++) {
+        const { messages } = await (await users.connect(node, `user${n}`)).history(1, 'ann', { limit: 100 });
+        assert.equal(messages.length, 100);
+        for (const { content } of messages) assert.equal((await download(content.imageUri)).status, 200);
+      }
+    },
+  );
 
   test('a verification finds files that were imported with another --url', async (t) => {
     const { node } = await start(t);

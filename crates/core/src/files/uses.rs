@@ -188,8 +188,8 @@ pub fn links(view: View<'_>, item: &Item) -> Result<Vec<Link>> {
     Ok(links)
 }
 
-/// The records for the use of a file in an imported message. They are written before the message, so that no
-/// recall can precede them.
+/// The records for the use of a file in an imported message. They are written after the message, because a use
+/// without its message can count as expired.
 #[must_use]
 pub fn of_imported(message: &Message, file: Id) -> Vec<Revision> {
     let Message { from, kind, to, at, .. } = message;
@@ -343,7 +343,10 @@ impl UseKey {
 
     /// Whether the current content is a later edit without the link.
     fn is_edited_out(&self, view: View<'_>, item: &Item, known: &Use) -> Result<bool> {
-        let Some(message) = item.message() else { return Ok(false) };
+        // An imported message of any class can use a file, but only standard classes say where their links are.
+        let Some(message) = item.message().filter(|message| has_links(&message.class)) else {
+            return Ok(false);
+        };
         let mut amendments = read::amendments(view, item.concerned().conversation, item.concerned().message)?;
         // Different senders can use one id. Keep the amendments of this sender's message: `erased_by`
         // identifies a message by id, conversation and sender.

@@ -9,7 +9,7 @@ use crate::batch::{Copying, Mode, Outcome, Settings};
 use bytes::Bytes;
 use futures_util::{StreamExt as _, stream};
 use hongyan_core::{
-    files::{links_in, uses},
+    files::uses,
     log::Table,
     model::{Content, Message, UserKey, json},
     replica::Request as Write,
@@ -24,7 +24,12 @@ use hongyan_support::json_strings;
 use http_body_util::BodyExt as _;
 use percent_encoding::percent_decode_str;
 use sha2::{Digest as _, Sha256};
-use std::{borrow::Cow, collections::BTreeMap, convert::Infallible, time::Duration};
+use std::{
+    borrow::Cow,
+    collections::{BTreeMap, BTreeSet},
+    convert::Infallible,
+    time::Duration,
+};
 use tokio::time::timeout;
 use url::Url;
 
@@ -115,9 +120,12 @@ pub(super) fn other_hosts(listed: &[String], steps: &[Step]) -> BTreeMap<String,
 
 /// The requests that record which copies a message uses, so that these end with their messages.
 pub(super) fn use_records(message: &Message) -> Vec<(UserKey, Write)> {
-    let links = links_in(&message.class, &message.content.text());
-    let copies = links.iter().filter_map(|link| FileId::in_link(link));
-    let revisions = copies.flat_map(|id| uses::of_imported(message, id.0));
+    let mut copies = BTreeSet::new();
+    replace_links(&message.content, |link| {
+        copies.extend(FileId::in_link(link));
+        None
+    });
+    let revisions = copies.into_iter().flat_map(|id| uses::of_imported(message, id.0));
     revisions.map(|one| (message.from.clone(), Write::Revise(one.key, one.value, one.replaces))).collect()
 }
 

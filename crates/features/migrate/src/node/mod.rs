@@ -379,10 +379,10 @@ impl Importer {
             steps.into_iter().map(|step| (step.outcome, step.message)).unzip();
         if settings.mode == Mode::Import {
             let messages: Vec<_> = messages.into_iter().flatten().map(|message| *message).collect();
+            self.write(messages.iter().cloned().map(import_request).collect()).await?;
             if !settings.copying.hosts.is_empty() {
                 self.write(messages.iter().flat_map(files::use_records).collect()).await?;
             }
-            self.write(messages.iter().cloned().map(import_request).collect()).await?;
             // The back end can have recalled one of these messages between the plan and the write.
             let recalled = self.hub.read(move |view| messages::recalled_meanwhile(view, messages)).await?;
             self.write(recalled.into_iter().map(import_request).collect()).await?;
