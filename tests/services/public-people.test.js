@@ -257,6 +257,42 @@ site.test('a third member who is not reached does not defeat a block in a discus
   assert.deepEqual(await attempt(withZoe), { ok: 3 });
 });
 
+site.test('a banned member does not defeat a block in a discussion, until the ban ends', {}, async (app) => {
+  const [eve, bo] = await app.users('eve', 'bo', 'cy');
+  const where = to((await eve.ok({ t: 'group_create', name: 'Us', users: ['bo', 'cy'] })).target, 2);
+  const attempt = async () => tally(await eve.outcomes(say(where, 'psst'), { t: 'group_set', ...where, name: 'psst' }));
+  await bo.ok({ t: 'block', user: 'eve' });
+  await eve.say(where, 'for the third member');
+
+  await app.call('user/block', { userId: 'cy', minute: 10 });
+  assert.deepEqual(await attempt(), { blocked: 2 });
+
+  await app.call('user/unblock', { userId: 'cy' });
+  assert.deepEqual(await attempt(), { ok: 2 });
+});
+
+site.test('a blocked user cannot change a message that only the blocker sees, but can recall it', {}, async (app) => {
+  const [eve, bo] = await app.users('eve', 'bo', 'cy');
+  await app.createGroup('club', ['eve', 'bo', 'cy', 'invented']);
+  const where = to((await eve.ok({ t: 'group_create', name: 'Us', users: ['bo', 'invented'] })).target, 2);
+  const cid = newId();
+  const beforeCy = await eve.say(where, 'hello', { cid });
+  await eve.ok({ t: 'group_add', ...where, users: ['cy'] });
+
+  const [forBo, forBoth] = [[beforeCy], [await eve.say(where, 'hello')]];
+  for (const conversation of [where, CLUB]) {
+    forBo.push(await eve.say(conversation, 'hello', { to: ['bo', 'invented'] }));
+    forBoth.push(await eve.say(conversation, 'hello', { to: ['bo', 'cy'] }));
+  }
+  await bo.ok({ t: 'block', user: 'eve' });
+
+  const edit = (message) => ({ t: 'edit', ...message, content: { content: 'psst' } });
+  assert.deepEqual(tally(await eve.outcomes(...forBo.map(edit))), { blocked: 3 });
+  assert.deepEqual(tally(await eve.outcomes(...forBoth.map(edit))), { ok: 3 });
+  await eve.ok({ t: 'recall', ...where, cid });
+  await bo.next(({ t }) => t === 'recall');
+});
+
 site.test(
   'a receipt for several members of a group reaches those who have not blocked its sender',
   PUBLIC,

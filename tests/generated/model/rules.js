@@ -72,13 +72,23 @@ export function writingRules(model, node, from, conversation) {
   ];
 }
 
-/** A block also stops a discussion in which no other active member remains. A session can have registered a user. */
-function discussionRule(model, node, from, conversation) {
+/**
+ * Whether `from` reaches nobody but blockers among the members for whom `sees` holds. A session can have registered a
+ * user.
+ */
+function reachesOnlyBlockers(model, node, from, conversation, sees) {
   const others = model.accounts.filter((account) => account !== from);
-  const anyMember = (is) => or(NO, ...others.map((one) => and(model.membership(one, conversation).at(node), is(one))));
+  const isReader = (one) => and(model.membership(one, conversation).at(node), sees(one));
+  const anyReader = (is) => or(NO, ...others.map((one) => and(isReader(one), is(one))));
   const blocks = (one) => model.fact('blocks', one, from).at(node);
-  const isReached = (one) => and(not(blocks(one)), not(absence(model, node, [one]).applies));
-  return rule('all other active members have blocked', and(anyMember(blocks), not(anyMember(isReached))));
+  const isInactive = (one) => or(model.fact('banned', one).at(node), absence(model, node, [one]).applies);
+  return and(anyReader(blocks), not(anyReader((one) => not(or(blocks(one), isInactive(one))))));
+}
+
+/** A block also stops a discussion in which no other active member remains. */
+function discussionRule(model, node, from, conversation) {
+  const applies = reachesOnlyBlockers(model, node, from, conversation, () => YES);
+  return rule('all other active members have blocked', applies);
 }
 
 /** A block also stops a group of two that has a subject. */
@@ -105,15 +115,22 @@ export function directedRule(model, node, from, conversation, receivers = []) {
   return rule('all selected members have blocked', and(anyMember(omitted), not(anyMember((one) => not(omitted(one))))));
 }
 
-/** The same holds for a change of a directed message. The model does not know whom its stored copy lists. */
-export function changeRule(model, node, from, { conversation, receivers, body, from: sender }) {
+/**
+ * A change of a directed message, or of one in a discussion, has to reach an active member who sees the message. The
+ * model does not always know whom its stored copy lists. Members who joined later get a recall, too.
+ */
+export function changeRule(model, node, from, { conversation, receivers, body, from: sender }, { isRecall } = {}) {
   const reason = 'all readers of the message have blocked';
-  if (!receivers || !conversation.hasMembers) return rule(reason, NO);
+  const heedsBlocks = receivers ? conversation.hasMembers : conversation.kind === KIND.discussion && !isRecall;
+  if (!heedsBlocks) return rule(reason, NO);
 
-  const readers = [...receivers, sender];
-  const isKnown = body.repeats === NO && readers.every((one) => body.audience.get(one) === YES);
-  if (isKnown) return rule(reason, directedRule(model, node, from, conversation, readers).applies);
-  return rule(reason, and(MAYBE, or(...readers.map((one) => isOmitted(model, node, from, one)))));
+  const sees = (one) => {
+    if (receivers && one !== sender && !receivers.includes(one)) return NO;
+    if (body.repeats !== NO) return MAYBE;
+    const hasReceived = body.audience.get(one) ?? NO;
+    return receivers || one === sender ? or(MAYBE, hasReceived) : hasReceived;
+  };
+  return rule(reason, reachesOnlyBlockers(model, node, from, conversation, sees));
 }
 
 /** The rules for the words of a text. `before_send` sees only messages and edits. */

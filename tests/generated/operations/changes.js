@@ -106,7 +106,11 @@ export async function recall(step, device, message) {
   const lock = { reason: 'recalls a locked message', applies: truth(message.isLocked), steps: [] };
   const context = {
     node,
-    rules: () => [lock, changeRule(model, node, subject, message), ...writingRules(model, node, subject, conversation)],
+    rules: () => [
+      lock,
+      changeRule(model, node, subject, message, { isRecall: true }),
+      ...writingRules(model, node, subject, conversation),
+    ],
     audience: () => model.audience(conversation),
   };
   const description = `${device} recalls ${message.body.marker} with ${text.phrase}`;

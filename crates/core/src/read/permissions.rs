@@ -2,8 +2,8 @@
 
 use super::{View, restrictions};
 use crate::{
-    account::{deactivation, removal},
-    log::{Fact, FactKey, GroupKey},
+    account::{Account, deactivation},
+    log::{FactKey, GroupKey},
     model::{Flags, MessageId, Timestamp, UserId, UserKey},
     refused::Refused,
     store::Result,
@@ -30,40 +30,70 @@ pub fn blocker_in_pair(view: View<'_>, group: &GroupKey, user: &UserKey) -> Resu
     Ok(is_blocked.then(|| other.id().into()))
 }
 
-/// Members of a discussion whose blocks and accounts are read at a time.
+/// Members of a discussion who are listed at a time.
 const MEMBERS_PER_READ: usize = 16;
 
-/// A member of a discussion who has blocked `user`, if `user` would reach nobody but such members. Accounts
-/// that are not registered, deactivated or removed are not reached. Otherwise, an invented id as a third member
-/// would defeat a block. A discussion of two is judged [as a pair](blocker_in_pair), too.
-pub fn blocker_in_discussion(view: View<'_>, group: &GroupKey, user: &UserKey) -> Result<Option<Arc<str>>> {
-    let keys_of = |other: &UserKey| {
-        let block = FactKey::Blocked(other.clone(), user.id().into());
-        [block, FactKey::Registered(other.clone()), deactivation(other), removal(other)]
-    };
-    let has_value = |fact: &Option<Fact>| fact.as_ref().is_some_and(|fact| fact.value.is_some());
+/// The members of a group to whom a message, or a change of one, goes.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Audience<'a> {
+    /// The users who alone see it. Empty means all members.
+    pub only: &'a [Arc<str>],
+    /// The time of the message that is changed. Members who do not see the message do not see the change.
+    pub sent: Option<Timestamp>,
+}
 
-    let mut blocker: Option<Arc<str>> = None;
+/// A member of `audience` who has blocked `user`, if `user` would reach no other member of it.
+///
+/// A member is reached only with an account that is registered and admitted at `now`. Otherwise, an invented
+/// id as a third member would defeat a block. The search ends at the first member who is reached.
+pub fn blocker_in_audience(
+    view: View<'_>,
+    group: &GroupKey,
+    user: &UserKey,
+    audience: Audience<'_>,
+    now: Timestamp,
+) -> Result<Option<Arc<str>>> {
+    let mut blocker = None;
     let mut after: Arc<str> = "".into();
     loop {
-        let (members, has_more) = super::members(view, group, &after, MEMBERS_PER_READ)?;
-        let accounts = members.iter().filter_map(|(id, _)| user.sibling(id).ok());
-        let others: Vec<_> = accounts.filter(|member| member != user).collect();
-        let keys: Vec<_> = others.iter().flat_map(keys_of).collect();
-        let facts = view.store.facts_of(&keys)?;
+        let (ids, has_more) = if audience.only.is_empty() {
+            let (members, has_more) = super::members(view, group, &after, MEMBERS_PER_READ)?;
+            (members.into_iter().map(|(id, _)| id).collect(), has_more)
+        } else {
+            (audience.only.to_vec(), false)
+        };
 
-        for (other, [block, registered, deactivated, removed]) in others.iter().zip(facts.as_chunks::<4>().0)
-        {
-            if has_value(block) {
+        for other in ids.iter().filter_map(|id| user.sibling(id).ok()).filter(|other| other != user) {
+            let access = super::access(view, group, other.id())?;
+            if !access.changes.is_member() || audience.sent.is_some_and(|sent| !access.includes(sent)) {
+                continue;
+            }
+            if has_blocked(view, &other, user.id())? {
                 blocker = Some(other.id().into());
-            } else if has_value(registered) && !has_value(deactivated) && !has_value(removed) {
+            } else if is_active(view, &other, now)? {
                 return Ok(None);
             }
         }
 
-        let Some((last, _)) = members.last().filter(|_| has_more) else { break };
+        let Some(last) = ids.last().filter(|_| has_more) else { return Ok(blocker) };
         after = last.clone();
     }
+}
+
+/// Whether a user is registered, and neither banned, deactivated nor removed.
+fn is_active(view: View<'_>, user: &UserKey, now: Timestamp) -> Result<bool> {
+    Ok(is_set(view, &FactKey::Registered(user.clone()))? && Account::read(view, user)?.denies(now).is_none())
+}
+
+/// [`blocker_in_audience`] for all members of a discussion. A discussion of two is judged
+/// [as a pair](blocker_in_pair), too.
+pub fn blocker_in_discussion(
+    view: View<'_>,
+    group: &GroupKey,
+    user: &UserKey,
+    now: Timestamp,
+) -> Result<Option<Arc<str>>> {
+    let blocker = blocker_in_audience(view, group, user, Audience::default(), now)?;
     if blocker.is_some() { Ok(blocker) } else { blocker_in_pair(view, group, user) }
 }
 

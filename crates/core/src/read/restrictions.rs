@@ -107,7 +107,7 @@ pub struct Barriers {
     /// The receiver has blocked the sender, has a white list without the sender, or is deactivated.
     pub is_blocked: bool,
     /// A member who has blocked the sender, if only such members would be reached: in a discussion, in a
-    /// group of two with a subject, or by a change of a message that is for some members.
+    /// group of two with a subject, or by a change of a message that only some members see.
     pub blocker: Option<Arc<str>>,
     /// A single block or join can stop the messages of this group. That holds for a discussion of up to two
     /// members, and for a group with a [subject](super::Subject).
@@ -167,7 +167,7 @@ impl Barriers {
 
         let (heeds_blocks, blocker) = if group.kind == Kind::Discussion {
             let (_, has_third_member) = super::members(view, group, "", 2)?;
-            (!has_third_member, permissions::blocker_in_discussion(view, group, user)?)
+            (!has_third_member, permissions::blocker_in_discussion(view, group, user, now)?)
         } else if super::subject(view, group)?.is_some() {
             (true, permissions::blocker_in_pair(view, group, user)?)
         } else {

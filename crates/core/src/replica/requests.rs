@@ -196,6 +196,7 @@ impl Replica {
         // Drop the user's cached permissions for private messages if a change, such as a new white list, may
         // have ended them.
         user.follow_receivers(self.sessions.receiver_changes);
+        user.follow_bans(self.sessions.bans);
 
         // The requests may depend on items that the device got from another node, and that this node lacks.
         // `known` is the version vector with which the device connected. `steady` is a monotonic time.

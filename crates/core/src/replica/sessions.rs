@@ -134,6 +134,8 @@ pub(super) struct Sessions {
     /// Counts the changes that can end the permission of any user to send private messages, such as a new
     /// white list. Users compare it with their own count, and then drop their cached permissions.
     pub receiver_changes: u64,
+    /// Counts the bans of users. A ban can end the permission of any user to write to a discussion.
+    pub bans: u64,
     /// For each group, the connected users who have it in their cache. This includes recent former members.
     members: Map<ConversationId, BTreeSet<UserId>>,
     /// Covers all items that have been processed.
@@ -155,6 +157,7 @@ impl Sessions {
             doubts: BTreeMap::new(),
             dismissals: VecDeque::new(),
             receiver_changes: 0,
+            bans: 0,
             members: map(),
             vector,
             seq,

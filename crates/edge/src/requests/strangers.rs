@@ -181,7 +181,8 @@ pub(super) async fn drop_blockers(session: &Session, message: &mut Outgoing) -> 
 pub(super) async fn check_blockers(session: &Session, discussion: &GroupKey) -> Result {
     let key = discussion.clone();
     let user = session.client.user.clone();
-    match session.hub.read(move |view| permissions::blocker_in_discussion(view, &key, &user)).await? {
+    let now = session.hub.now();
+    match session.hub.read(move |view| permissions::blocker_in_discussion(view, &key, &user, now)).await? {
         Some(to) => Err((&Refused::Blocked { to }).into()),
         None => Ok(()),
     }

@@ -200,6 +200,11 @@ impl Target {
         if only.is_empty() { Vec::new() } else { only.iter().chain([sender]).cloned().collect() }
     }
 
+    /// When it was sent.
+    pub(in crate::replica) const fn sent(&self) -> Timestamp {
+        self.template.sent
+    }
+
     /// Whether the user who amends the message has sent it.
     fn is_own_message(&self) -> bool {
         self.sender() == self.template.by.id()

@@ -13,13 +13,14 @@ use crate::{
     read::{
         self, Attribute, CatchUp, GroupLimits, Page, View,
         calls::CallQuery,
+        permissions::{Audience, blocker_in_audience},
         restrictions::{Barriers, Sender},
     },
     replica::{Caller, Target, Welcome, target},
     store::Result,
     time::{self, HOUR},
 };
-use std::{sync::Arc, time::Duration};
+use std::time::Duration;
 
 /// Items that are read for a stream at a time.
 const STREAM_ITEMS: usize = crate::small_in_tests(1_024, 4);
@@ -129,7 +130,9 @@ impl MessageLookup<'_> {
         self.read_stored(view, &mut state)?;
 
         let receivers = state.only.clone();
-        self.read_blocker(view, &receivers, &mut state)?;
+        if !receivers.is_empty() {
+            self.read_blocker(view, Audience { only: &receivers, sent: None }, &mut state)?;
+        }
         Ok(state)
     }
 
@@ -143,20 +146,23 @@ impl MessageLookup<'_> {
         let mut state = self.state(view)?;
         state.target = target(view, caller, self.from, conversation, self.id)?.map(Box::new);
 
-        let audience = state.target.as_deref().map_or_default(Target::audience);
-        self.read_blocker(view, &audience, &mut state)?;
+        let only = state.target.as_deref().map_or_default(Target::audience);
+        let sent = state.target.as_deref().map(Target::sent);
+        if sent.is_some() && (self.kind == Kind::Discussion || !only.is_empty()) {
+            self.read_blocker(view, Audience { only: &only, sent }, &mut state)?;
+        }
         Ok(state)
     }
 
     /// Fills in whether a change of a message that only `audience` sees would reach nobody but blockers.
-    fn read_blocker(&self, view: View<'_>, audience: &[Arc<str>], state: &mut MessageState) -> Result<()> {
-        if audience.is_empty() || state.barriers.blocker.is_some() {
+    fn read_blocker(&self, view: View<'_>, audience: Audience<'_>, state: &mut MessageState) -> Result<()> {
+        if state.barriers.blocker.is_some() {
             return Ok(());
         }
         let Ok(group) = self.from.sibling(self.to) else { return Ok(()) };
 
         let group = GroupKey::new(self.kind, group);
-        state.barriers.blocker = read::permissions::unblocked(view, &group, self.from, audience)?.err();
+        state.barriers.blocker = blocker_in_audience(view, &group, self.from, audience, self.now)?;
         Ok(())
     }
 

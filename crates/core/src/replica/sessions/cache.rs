@@ -141,6 +141,7 @@ impl Sessions {
             // are dropped. The record without a name switches a white list on or off.
             FactKey::Record(Table::WHITE_LISTS, _, name) if name.is_empty() => self.receiver_changes += 1,
             FactKey::Record(Table::DEACTIVATED | Table::REMOVED_USERS, ..) => self.receiver_changes += 1,
+            FactKey::Banned(_) => self.bans += 1,
             FactKey::Record(Table::FRIENDS, owner, other) => {
                 self.check_again(sibling(other), Kind::Private, Some(owner.id()));
                 self.check_again(UserId::of(owner), Kind::Private, Some(other));

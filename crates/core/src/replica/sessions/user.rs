@@ -51,6 +51,8 @@ pub(in crate::replica) struct User {
     pub changes: u64,
     /// The `count` of the last call of [`Self::follow_receivers`].
     receiver_changes: u64,
+    /// The `count` of the last call of [`Self::follow_bans`].
+    bans: u64,
     /// The newest read marks since the user connected, by conversation.
     read: VecDeque<(ConversationId, Read)>,
     /// The conversations that are marked as unread, with the times of marking. It can include
@@ -79,6 +81,7 @@ impl User {
             allowed: VecDeque::new(),
             changes: 0,
             receiver_changes: 0,
+            bans: 0,
             read: VecDeque::new(),
             marked_unread: BTreeMap::new(),
         }
@@ -186,6 +189,13 @@ impl User {
     pub fn follow_receivers(&mut self, count: u64) {
         if std::mem::replace(&mut self.receiver_changes, count) != count {
             self.check_again(Kind::Private, None);
+            self.check_again(Kind::Discussion, None);
+        }
+    }
+
+    /// Drops the cached permissions for discussions if the `count` of bans has changed since the last call.
+    pub fn follow_bans(&mut self, count: u64) {
+        if std::mem::replace(&mut self.bans, count) != count {
             self.check_again(Kind::Discussion, None);
         }
     }
