@@ -212,6 +212,48 @@ describe('the sources of hongyan migrate', { concurrency: true }, () => {
     },
   );
 
+  test('an edit of an imported message ends the copies that it omits, in any field', async (t) => {
+    const { node, users } = await start(t);
+    const host = await serve(t, ({ url }, response) => response.end(url));
+    const link = (path) => `http://${host.host}/${path}`;
+    await importWithFiles(node, host, [
+      line('photo', NOW - DAY, { classname: 'RC:ImgMsg', content: { imageUri: link('photo'), extra: link('extra') } }),
+      line('card', NOW - DAY + 1, { classname: 'App:Card', content: { picture: link('card') } }),
+    ]);
+    const [photo, card] = await contents(await users.connect(node, 'bo'));
+    const edit = (msgUID, content) =>
+      node.backend.call('message/private/modify', { fromUserId: 'ann', targetId: 'bo', msgUID, content });
+
+    await edit('photo', { ...photo, name: 'Renamed' });
+    await edit('card', { title: 'No picture' });
+    await ends(card.picture);
+    await assertContent(photo.extra, Buffer.from('/extra'));
+  });
+
+  test(
+    'copies end with their messages after an import was interrupted and repeated',
+    { skip: unlessLong },
+    async (t) => {
+      const { node, users } = await start(t);
+      const host = await serve(t, ({ url }, response) => response.end(url));
+      const pictures = Array.from({ length: 20 }, (_, n) => `http://${host.host}/${n}`);
+      const card = (_, n) => line(`card${n}`, NOW - DAY + n, { classname: 'App:Card', content: { pictures } });
+      const lines = Array.from({ length: 100 }, card);
+      const bo = await users.connect(node, 'bo');
+
+      const interrupted = Promise.allSettled([importWithFiles(node, host, lines)]);
+      await until(async () => (await contents(bo)).length > 0, 'the first message');
+      await node.kill();
+      await node.start();
+      await interrupted;
+      await importWithFiles(node, host, lines);
+
+      const [{ pictures: copies }] = await contents(await users.connect(node, 'bo'));
+      for (let n = 0; n < lines.length; n++) await recall(node, `card${n}`);
+      for (const copy of copies) await ends(copy);
+    },
+  );
+
   test('a verification finds files that were imported with another --url', async (t) => {
     const { node } = await start(t);
     const host = await serve(t, (_, response) => response.end('bytes'));

@@ -275,8 +275,7 @@ site.test('a blocked user cannot change a message that only the blocker sees, bu
   const [eve, bo] = await app.users('eve', 'bo', 'cy');
   await app.createGroup('club', ['eve', 'bo', 'cy', 'invented']);
   const where = to((await eve.ok({ t: 'group_create', name: 'Us', users: ['bo', 'invented'] })).target, 2);
-  const cid = newId();
-  const beforeCy = await eve.say(where, 'hello', { cid });
+  const beforeCy = await eve.say(where, 'hello');
   await eve.ok({ t: 'group_add', ...where, users: ['cy'] });
 
   const [forBo, forBoth] = [[beforeCy], [await eve.say(where, 'hello')]];
@@ -289,8 +288,8 @@ site.test('a blocked user cannot change a message that only the blocker sees, bu
   const edit = (message) => ({ t: 'edit', ...message, content: { content: 'psst' } });
   assert.deepEqual(tally(await eve.outcomes(...forBo.map(edit))), { blocked: 3 });
   assert.deepEqual(tally(await eve.outcomes(...forBoth.map(edit))), { ok: 3 });
-  await eve.ok({ t: 'recall', ...where, cid });
-  await bo.next(({ t }) => t === 'recall');
+  await eve.ok({ t: 'recall', ...where, cid: beforeCy.cid });
+  await bo.next(({ t, cid }) => t === 'recall' && cid === beforeCy.cid);
 });
 
 site.test(

@@ -343,19 +343,19 @@ impl UseKey {
 
     /// Whether the current content is a later edit without the link.
     fn is_edited_out(&self, view: View<'_>, item: &Item, known: &Use) -> Result<bool> {
-        // An imported message of any class can use a file, but only standard classes say where their links are.
-        let Some(message) = item.message().filter(|message| has_links(&message.class)) else {
-            return Ok(false);
-        };
+        let Some(message) = item.message() else { return Ok(false) };
         let mut amendments = read::amendments(view, item.concerned().conversation, item.concerned().message)?;
         // Different senders can use one id. Keep the amendments of this sender's message: `erased_by`
         // identifies a message by id, conversation and sender.
         amendments.retain(|amendment| amendment.erased_by() == item.erased_by());
 
         let edit = Amended::of(&amendments, message.marks.locked).and_then(|amended| amended.edit);
-        Ok(edit.is_some_and(|(content, at)| {
-            at > known.named && !linked(&message.class, &content.text()).contains(&self.file)
-        }))
+        // An imported message uses the links in all its fields.
+        let has_link = |content: &str| {
+            linked(&message.class, content).contains(&self.file)
+                || message.is_imported() && content.contains(&format!("{:032x}", self.file))
+        };
+        Ok(edit.is_some_and(|(content, at)| at > known.named && !has_link(&content.text())))
     }
 }
 

@@ -118,8 +118,12 @@ pub(super) fn other_hosts(listed: &[String], steps: &[Step]) -> BTreeMap<String,
     hosts
 }
 
-/// The requests that record which copies a message uses, so that these end with their messages.
-pub(super) fn use_records(message: &Message) -> Vec<(UserKey, Write)> {
+/// The requests that record which copies a message uses, so that these end with their messages. They are repeated
+/// for a message that is stored already, because the earlier run can have ended before them.
+pub(super) fn use_records(step: &Step) -> Vec<(UserKey, Write)> {
+    let Some(message) = step.message.as_deref().or_else(|| step.stored.as_ref()?.message()) else {
+        return Vec::new();
+    };
     let mut copies = BTreeSet::new();
     replace_links(&message.content, |link| {
         copies.extend(FileId::in_link(link));

@@ -12,6 +12,7 @@ use crate::{
     contents,
 };
 use hongyan_core::{
+    log::Item,
     model::{Clock, Content, ConversationId, Flags, Kind, Marks, Message, OldId, UserId, check_id},
     read::{self, View},
     store::Result as StoreResult,
@@ -30,11 +31,13 @@ pub(super) struct Step {
     pub outcome: Outcome,
     /// What has to be written.
     pub message: Option<Box<Message>>,
+    /// The message, if an earlier run has stored it.
+    pub stored: Option<Arc<Item>>,
 }
 
 impl From<Outcome> for Step {
     fn from(outcome: Outcome) -> Self {
-        Self { outcome, message: None }
+        Self { outcome, message: None, stored: None }
     }
 }
 
@@ -78,8 +81,7 @@ pub(super) fn plan(view: View<'_>, rules: &Rules, rows: Vec<Sent>) -> StoreResul
         }
 
         let earlier = planned.get(&key).and_then(|at| steps[*at].message.as_deref_mut());
-        let stored = stored.as_ref().and_then(|item| item.message());
-        let step = match (earlier, stored) {
+        let step = match (earlier, stored.as_ref().and_then(|item| item.message())) {
             (Some(earlier), _) => apply_to_planned(earlier, &message).into(),
             (None, Some(stored)) => recalled(stored, &message).map_or_else(Step::from, write),
             (None, None) => of_new_message(view, rules, message)?,
@@ -87,7 +89,7 @@ pub(super) fn plan(view: View<'_>, rules: &Rules, rows: Vec<Sent>) -> StoreResul
         if step.message.is_some() {
             planned.insert(key, steps.len());
         }
-        steps.push(step);
+        steps.push(Step { stored, ..step });
     }
     Ok(steps)
 }
@@ -140,7 +142,7 @@ pub(super) fn recalled_meanwhile(view: View<'_>, mut messages: Vec<Message>) -> 
 }
 
 fn write(message: Message) -> Step {
-    Step { outcome: Outcome::Imported, message: Some(Box::new(message)) }
+    Step { message: Some(Box::new(message)), ..Outcome::Imported.into() }
 }
 
 /// The recalled copy of a known message, if the row is its recall. In a group, an administrator can recall

@@ -370,9 +370,11 @@ impl Importer {
 
         let other_hosts = files::other_hosts(&settings.copying.hosts, &steps);
         let mut files = 0;
+        let mut uses = Vec::new();
         if !settings.copying.hosts.is_empty() {
             let copier = Copier::new(&self.hub, &*self.files, settings, self.options.max_content);
             files = copier.copy_all(&mut steps).await;
+            uses.extend(steps.iter().flat_map(files::use_records));
         }
 
         let (outcomes, messages): (Vec<_>, Vec<_>) =
@@ -380,9 +382,7 @@ impl Importer {
         if settings.mode == Mode::Import {
             let messages: Vec<_> = messages.into_iter().flatten().map(|message| *message).collect();
             self.write(messages.iter().cloned().map(import_request).collect()).await?;
-            if !settings.copying.hosts.is_empty() {
-                self.write(messages.iter().flat_map(files::use_records).collect()).await?;
-            }
+            self.write(uses).await?;
             // The back end can have recalled one of these messages between the plan and the write.
             let recalled = self.hub.read(move |view| messages::recalled_meanwhile(view, messages)).await?;
             self.write(recalled.into_iter().map(import_request).collect()).await?;
