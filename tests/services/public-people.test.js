@@ -289,7 +289,7 @@ site.test('a blocked user cannot change a message that only the blocker sees, bu
   assert.deepEqual(tally(await eve.outcomes(...forBo.map(edit))), { blocked: 3 });
   assert.deepEqual(tally(await eve.outcomes(...forBoth.map(edit))), { ok: 3 });
   await eve.ok({ t: 'recall', ...where, cid: beforeCy.cid });
-  await bo.next(({ t, cid }) => t === 'recall' && cid === beforeCy.cid);
+  await bo.next(({ t, id }) => t === 'recall' && id === beforeCy.id);
 });
 
 site.test(
