@@ -48,17 +48,21 @@ impl<R: BufRead> Read for Decoded<R> {
     }
 }
 
-/// Like [`decode`], but fails if the beginning of the text is plainly not in the encoding.
+/// Like [`decode`], but fails if the first [`MAX_CHECKED`] bytes are plainly not in the encoding.
 pub(super) fn decode_checked(
     mut reader: impl Read,
     encoding: Option<&'static Encoding>,
 ) -> Result<impl BufRead, String> {
     let mut start = Vec::new();
-    reader.by_ref().take(BUFFER as u64).read_to_end(&mut start).map_err(|error| error.to_string())?;
-    if let Some(named) = encoding.filter(|named| *named != UTF_8)
-        && Encoding::for_bom(&start).is_none()
-    {
-        refuse_utf8(&start, named)?;
+    if let Some(named) = encoding.filter(|named| *named != UTF_8) {
+        reader
+            .by_ref()
+            .take(MAX_CHECKED as u64)
+            .read_to_end(&mut start)
+            .map_err(|error| error.to_string())?;
+        if Encoding::for_bom(&start).is_none() {
+            refuse_utf8(&start, named)?;
+        }
     }
     Ok(decode(io::Cursor::new(start).chain(reader), encoding))
 }
@@ -114,6 +118,8 @@ mod tests {
             |bytes: &[u8]| decode_checked(bytes, Some(GBK)).map(|text| io::read_to_string(text).unwrap());
 
         assert!(read(table.as_bytes()).unwrap_err().contains("Leave out --encoding"));
+        let late = "u0,Ann\n".repeat(BUFFER) + table;
+        assert!(read(late.as_bytes()).is_err_and(|error| error.contains("Leave out --encoding")));
         assert_eq!(read(&GBK.encode(table).0).unwrap(), table);
         assert_eq!(read(format!("\u{feff}{table}").as_bytes()).unwrap(), table);
     }
