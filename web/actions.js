@@ -6,13 +6,13 @@
 import { keyOf, KIND, parseKey } from './model/conversation.js';
 import { EVERYBODY, matching } from './model/mentions.js';
 import { canWrite } from './model/permission.js';
-import { conversationEntries, penaltyEntries, personEntries } from './moderation.js';
+import { conversationEntries, penaltyEntries, personEntries } from './chat/moderation.js';
 import { parts } from './parts.js';
-import { explainOutside } from './rooms.js';
+import { explainOutside } from './chat/rooms.js';
 import { confirm } from './view/dialogs.js';
 import { hasCard, hasInfo } from './view/header.js';
 import { siteActions } from './view/menu.js';
-import { fullName } from './view/subject.js';
+import { fullName } from './view/thread/subject.js';
 
 /** @typedef {import('./model/types.js').Conversation} Conversation */
 
@@ -39,7 +39,7 @@ export class Actions {
     return this.page.whenLoaded(parts.dialogs(), open);
   }
 
-  /** Loads the dialogs about contacts, and opens one. @param {(views: import('./contacts.js').Views, contacts: import('./contacts.js').Contacts) => unknown} open */
+  /** Loads the dialogs about contacts, and opens one. @param {(views: import('./chat/contacts.js').Views, contacts: import('./chat/contacts.js').Contacts) => unknown} open */
   #contactsDialog(open) {
     return this.page.withContacts((contacts) => contacts.open((views) => open(views, contacts)));
   }
@@ -225,7 +225,7 @@ export class Actions {
     const { page } = this;
     this.names.renewUsers(this.store.people.group(key)?.users.slice(0, RENEWED_MEMBERS) ?? []);
     if (c.kind !== KIND.group || !page.sdk.contacts.settings) return this.#plainInfo(c);
-    const hosted = (/** @type {import('./contacts.js').Contacts} */ contacts) => Promise.resolve(this.store.people.group(key)?.hosted ?? contacts.hosted.get(key));
+    const hosted = (/** @type {import('./chat/contacts.js').Contacts} */ contacts) => Promise.resolve(this.store.people.group(key)?.hosted ?? contacts.hosted.get(key));
     page.withContacts((contacts) => page.whenLoaded(hosted(contacts), (group) => (group ? contacts.open((views) => views.showPanel(contacts, key)) : this.#plainInfo(c))));
   }
 

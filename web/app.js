@@ -4,12 +4,12 @@
 
 import { Link } from '../sdk/js/link.js';
 import { appOf, ownerOf } from '../sdk/js/token.js';
-import { Back } from './back.js';
-import { isSupported } from './browsers.js';
-import { code, isPassing } from './errors.js';
-import { Texts } from './language.js';
+import { Back } from './page/back.js';
+import { isSupported } from './page/browsers.js';
+import { code, isPassing } from './base/errors.js';
+import { Texts } from './language/language.js';
 import { countText, parseKey } from './model/conversation.js';
-import { rememberLanguage, wantedTags } from './page-language.js';
+import { rememberLanguage, wantedTags } from './page/language.js';
 import { parts } from './parts.js';
 import { watchInvitations } from './service/invitations.js';
 import {
@@ -21,7 +21,7 @@ import {
   keepJoinLink, readInvitation, signOut, takeJoinLink,
 } from './service/sign-in.js';
 import { forgetStored, forgetUnsent } from './service/stored.js';
-import { local } from './storage.js';
+import { local } from './base/storage.js';
 import { confirm, endedDialog, replacedDialog } from './view/dialogs.js';
 import { languageChoice } from './view/language-choice.js';
 import { LoginView } from './view/login.js';

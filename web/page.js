@@ -2,19 +2,19 @@
  * The chat after the login, in the page and in the element: connects the services with the views, and renders what has changed.
  */
 
-import { Client } from '../sdk/js/client.js';
+import { Client } from '../sdk/js/api/client.js';
 import { Actions } from './actions.js';
-import { Calling } from './calling.js';
+import { Calling } from './chat/calling.js';
 import { distinctId } from './format.js';
-import { messageActions } from './message-actions.js';
+import { messageActions } from './chat/message-actions.js';
 import { usersIn } from './model/content.js';
 import { keyOf, KIND, parseKey } from './model/conversation.js';
 import { Rights } from './model/rights.js';
 import { Store } from './model/store.js';
 import { parts } from './parts.js';
-import { withdrawQuotes } from './quotes.js';
-import { Reading } from './reading.js';
-import { followRooms, leaveWhenSent } from './rooms.js';
+import { withdrawQuotes } from './chat/quotes.js';
+import { Reading } from './chat/reading.js';
+import { followRooms, leaveWhenSent } from './chat/rooms.js';
 import { Alerts } from './service/alerts.js';
 import { Changes } from './service/changes.js';
 import { Chat } from './service/chat.js';
@@ -39,13 +39,13 @@ import { layout } from './view/layout.js';
 import { ListView } from './view/list.js';
 import { openMenu } from './view/menu.js';
 import { followPersonLinks } from './view/person-link.js';
-import { player } from './view/player.js';
+import { player } from './view/media/player.js';
 import { markedPreview, thumbnailOf } from './view/preview.js';
-import { drawRestriction } from './view/restriction.js';
+import { drawRestriction } from './view/composer/restriction.js';
 import { SettingsView } from './view/settings.js';
-import { SlowMode } from './view/slow-mode.js';
+import { SlowMode } from './view/composer/slow-mode.js';
 import { ThreadView } from './view/thread.js';
-import { Visibility } from './visibility.js';
+import { Visibility } from './base/visibility.js';
 
 /**
  * What differs between the page and the element. Window title, history and login belong to the host.
@@ -92,7 +92,7 @@ export class Page {
   #stale = new Set();
   /** @type {import('./view/search.js').SearchView | undefined} */
   #searchView;
-  /** Loaded only if the app has contacts. @type {import('./contacts.js').Contacts | undefined} */
+  /** Loaded only if the app has contacts. @type {import('./chat/contacts.js').Contacts | undefined} */
   contacts;
   /** What the last session has said about contacts, as JSON. */
   #contactSettings = '';
@@ -168,7 +168,7 @@ export class Page {
     return this.sdk.contacts.settings !== null && this.ui.has('contacts');
   }
 
-  /** @param {(contacts: import('./contacts.js').Contacts) => unknown} use is called when their code is loaded */
+  /** @param {(contacts: import('./chat/contacts.js').Contacts) => unknown} use is called when their code is loaded */
   withContacts(use) {
     return this.ui.attempt(this.#loadContacts().then(use));
   }

@@ -3,8 +3,8 @@
  * arrives first.
  */
 
-import { chooseLanguage } from './locale.js';
-import { wantedTags } from './page-language.js';
+import { chooseLanguage } from './language/locale.js';
+import { wantedTags } from './page/language.js';
 import { files } from './texts/index.js';
 
 // app.js reports a failure.

@@ -17,7 +17,7 @@ export default [
   js.configs.recommended,
   { languageOptions: { globals: globals.browser }, linterOptions: { reportUnusedDisableDirectives: 'error' } },
   {
-    files: ['sdk/js/*.js', 'sdk/js/rongimlib/**', 'web/**'],
+    files: ['sdk/js/*.js', 'sdk/js/{api,push,rongimlib,storage}/**', 'web/**'],
     ignores: ['web/console/**', 'web/test/**'],
     rules: {
       'no-restricted-properties': [

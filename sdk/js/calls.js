@@ -50,7 +50,7 @@ export class Calls extends Emitter {
   /**
    * Returns the existing object if the session has one, because a device takes part in one call at a time.
    *
-   * @param {import('./client.js').Client} client
+   * @param {import('./api/client.js').Client} client
    * @param {import('./calls/driver.js').Platform} [platform] for tests
    */
   constructor(client, platform = globalThis) {

@@ -12,7 +12,7 @@
  * the lock of this name (locks.js).
  */
 
-import { Locks, heldUntil, randomName } from './locks.js';
+import { Locks, heldUntil, randomName } from './storage/locks.js';
 
 export { randomName };
 
@@ -21,7 +21,7 @@ const SESSION_KEY = 'hongyan:device';
 /**
  * @typedef {import('./storage.js').StorageLike} StorageLike
  * @typedef {import('./storage.js').Store} Store
- * @typedef {import('./locks.js').Release} Release
+ * @typedef {import('./storage/locks.js').Release} Release
  * @typedef {{name: string, release: Release, inherited: boolean}} Claim `inherited`: another tab has used the name
  */
 

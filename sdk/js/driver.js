@@ -6,10 +6,10 @@
 
 import { HongyanError } from './errors.js';
 import { unsentMessage } from './message.js';
-import { randomName } from './locks.js';
+import { randomName } from './storage/locks.js';
 import { measure } from './measure.js';
 import { Session } from './session.js';
-import { Tab } from './tab.js';
+import { Tab } from './storage/tab.js';
 import { TIMING } from './timing.js';
 import { appOf, ownerOf } from './token.js';
 import { PollTransport, WsTransport, toTransportMessages } from './transports.js';
@@ -21,7 +21,7 @@ export { toTransportMessages };
  * @typedef {import('./session.js').Input} Input
  * @typedef {import('./session.js').Effect} Effect
  *
- * @typedef {{user: string, name: string, portrait: string, resumed: boolean, why?: string, contacts?: import('./contacts.js').ContactSettings, rights?: import('./events.js').Rights}} Welcome
+ * @typedef {{user: string, name: string, portrait: string, resumed: boolean, why?: string, contacts?: import('./api/contacts.js').ContactSettings, rights?: import('./events.js').Rights}} Welcome
  * @typedef {{token: string, promise: Promise<Welcome>, resolve: (info: Welcome) => void, reject: (error: Error) => void}} ConnectCall a call of `connect`
  *
  * @typedef {{name: string, transport: import('./transports.js').Transport, out: any[]}} Connection `out`: frames to be sent in the next microtask

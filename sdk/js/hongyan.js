@@ -5,45 +5,45 @@
  * driver.js connects it to the browser.
  */
 
-import { Client } from './client.js';
+import { Client } from './api/client.js';
 import { Link } from './link.js';
 
-export { applyAmendment } from './amendments.js';
+export { applyAmendment } from './api/amendments.js';
 export { HongyanError } from './errors.js';
 export { VERSION } from './link.js';
-export { readNotification } from './notification.js';
-export { endPush, pushUser } from './push-memory.js';
+export { readNotification } from './push/notification.js';
+export { endPush, pushUser } from './push/memory.js';
 export { singleRequest } from './single-request.js';
 export { smallestUlid, ulidTime } from './ulid.js';
 
-/** @typedef {import('./client.js').Message} Message */
-/** @typedef {import('./client.js').Conversation} Conversation */
-/** @typedef {import('./client.js').Amendment} Amendment */
-/** @typedef {import('./client.js').MessageRef} MessageRef */
-/** @typedef {import('./client.js').Welcome} Welcome */
-/** @typedef {import('./client.js').Events} Events */
-/** @typedef {import('./client.js').State} State */
-/** @typedef {import('./client.js').Attribute} Attribute */
-/** @typedef {import('./client.js').Permission} Permission */
-/** @typedef {import('./client.js').Profile} Profile */
-/** @typedef {import('./client.js').Subject} Subject */
-/** @typedef {import('./client.js').GroupDetails} GroupDetails */
-/** @typedef {import('./client.js').MessageQuery} MessageQuery */
-/** @typedef {import('./contacts.js').Card} Card */
-/** @typedef {import('./contacts.js').CardChanges} CardChanges */
-/** @typedef {import('./contacts.js').Contact} Contact */
-/** @typedef {import('./contacts.js').ContactRequest} ContactRequest */
-/** @typedef {import('./contacts.js').ContactSettings} ContactSettings */
-/** @typedef {import('./hosted.js').GroupChanges} GroupChanges */
-/** @typedef {import('./hosted.js').GroupPermissions} GroupPermissions */
-/** @typedef {import('./hosted.js').GroupPreview} GroupPreview */
-/** @typedef {import('./hosted.js').HostedGroup} HostedGroup */
-/** @typedef {import('./hosted.js').Member} Member */
-/** @typedef {import('./moderation.js').Penalties} Penalties */
+/** @typedef {import('./api/client.js').Message} Message */
+/** @typedef {import('./api/client.js').Conversation} Conversation */
+/** @typedef {import('./api/client.js').Amendment} Amendment */
+/** @typedef {import('./api/client.js').MessageRef} MessageRef */
+/** @typedef {import('./api/client.js').Welcome} Welcome */
+/** @typedef {import('./api/client.js').Events} Events */
+/** @typedef {import('./api/client.js').State} State */
+/** @typedef {import('./api/client.js').Attribute} Attribute */
+/** @typedef {import('./api/client.js').Permission} Permission */
+/** @typedef {import('./api/client.js').Profile} Profile */
+/** @typedef {import('./api/client.js').Subject} Subject */
+/** @typedef {import('./api/client.js').GroupDetails} GroupDetails */
+/** @typedef {import('./api/client.js').MessageQuery} MessageQuery */
+/** @typedef {import('./api/contacts.js').Card} Card */
+/** @typedef {import('./api/contacts.js').CardChanges} CardChanges */
+/** @typedef {import('./api/contacts.js').Contact} Contact */
+/** @typedef {import('./api/contacts.js').ContactRequest} ContactRequest */
+/** @typedef {import('./api/contacts.js').ContactSettings} ContactSettings */
+/** @typedef {import('./api/hosted.js').GroupChanges} GroupChanges */
+/** @typedef {import('./api/hosted.js').GroupPermissions} GroupPermissions */
+/** @typedef {import('./api/hosted.js').GroupPreview} GroupPreview */
+/** @typedef {import('./api/hosted.js').HostedGroup} HostedGroup */
+/** @typedef {import('./api/hosted.js').Member} Member */
+/** @typedef {import('./api/moderation.js').Penalties} Penalties */
 /** @typedef {import('./events.js').Rights} Rights */
 /** @typedef {import('./events.js').Scope} Scope */
-/** @typedef {import('./notification.js').PushNotification} PushNotification */
-/** @typedef {import('./push.js').PushOptions} PushOptions */
+/** @typedef {import('./push/notification.js').PushNotification} PushNotification */
+/** @typedef {import('./push/push.js').PushOptions} PushOptions */
 /** @typedef {import('./link.js').Options} Options */
 
 export class Hongyan extends Client {

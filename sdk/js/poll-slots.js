@@ -5,7 +5,7 @@
  * waits only if its tab has one of four slots. The other tabs poll without waiting.
  */
 
-import { Locks, webLocks } from './locks.js';
+import { Locks, webLocks } from './storage/locks.js';
 import { browserStorage, memoryStorage } from './storage.js';
 
 const SLOTS = 4;
@@ -13,7 +13,7 @@ const SLOTS = 4;
 export class PollSlots {
   #host;
   #locks;
-  /** @type {import('./locks.js').Release | null} */
+  /** @type {import('./storage/locks.js').Release | null} */
   #slot = null;
 
   /** @param {string} url of the node */

@@ -25,7 +25,7 @@ import { Inbox } from './inbox.js';
 import { CHATROOM, sentMessage } from './message.js';
 import { Outbox } from './outbox.js';
 import { isStatus } from './outgoing.js';
-import { ReadMarks } from './read-marks.js';
+import { ReadMarks } from './api/read-marks.js';
 import { Renewal } from './renewal.js';
 import { Rooms } from './rooms.js';
 import { TIMING } from './timing.js';
@@ -66,7 +66,7 @@ export class Session {
   /** Bytes. */
   limits = { content: 131_072, frame: 262_144 };
 
-  /** From the last `welcome`; null: the app has no contacts. @type {import('./contacts.js').ContactSettings | null} */
+  /** From the last `welcome`; null: the app has no contacts. @type {import('./api/contacts.js').ContactSettings | null} */
   contacts = null;
 
   /** From the last `welcome`; null: nothing limits the session. @type {import('./events.js').Rights | null} */

@@ -10,7 +10,7 @@
 import { SLOTS, hash53 } from './received-ids.js';
 import { identityOf } from './token.js';
 
-export { browserStorage, memoryStorage } from './browser-storage.js';
+export { browserStorage, memoryStorage } from './storage/browser-storage.js';
 
 /** @typedef {{getItem(key: string): string | null, setItem(key: string, value: string): void, removeItem(key: string): void}} StorageLike */
 

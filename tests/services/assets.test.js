@@ -119,7 +119,7 @@ test('each module and style sheet has an address of its own', async () => {
     ['web', '/'],
     ['sdk/js', '/sdk/'],
   ]) {
-    const names = ['', 'element/', 'model/', 'service/', 'view/', 'rongimlib/']
+    const names = ['', 'api/', 'chat/', 'element/', 'model/', 'service/', 'styles/', 'view/', 'rongimlib/']
       .filter((folder) => !folder || readdirSync(join(root, directory)).includes(folder.slice(0, -1)))
       .flatMap((folder) => readdirSync(join(root, directory, folder)).map((name) => folder + name))
       .filter(

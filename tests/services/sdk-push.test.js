@@ -6,7 +6,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { after, before, describe, test } from 'node:test';
 import { endPush, pushUser, readNotification, singleRequest } from '../../sdk/js/hongyan.js';
-import { RegistrationStore } from '../../sdk/js/push-memory.js';
+import { RegistrationStore } from '../../sdk/js/push/memory.js';
 import { memoryStorage, Store } from '../../sdk/js/storage.js';
 import { settled } from '../support/admin.js';
 import { binary } from '../support/node-process.js';

@@ -2,7 +2,7 @@
  * Calls the operations of the node, and keeps the token of the login.
  */
 
-import { local } from '../storage.js';
+import { local } from '../base/storage.js';
 
 /** @typedef {import('./types.js').Answers} Answers */
 

@@ -2,8 +2,8 @@
  * The language of the console: its texts, times and numbers.
  */
 
-import { local } from '../storage.js';
-import { fillIn } from '../wording.js';
+import { local } from '../base/storage.js';
+import { fillIn } from '../language/wording.js';
 import { en } from './texts/en.js';
 import { zh } from './texts/zh.js';
 

@@ -5,7 +5,7 @@
  * has begun. A *link* is a URL whose secret signs an administrator in once.
  */
 
-import { local } from '../storage.js';
+import { local } from '../base/storage.js';
 import { fill, h } from '../view/dom.js';
 import { call, Failure, hasToken, login } from './api.js';
 import { locale, t } from './language.js';

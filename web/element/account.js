@@ -3,7 +3,7 @@
  */
 
 import { appOf, identityOf, ownerOf } from '../../sdk/js/token.js';
-import { local } from '../storage.js';
+import { local } from '../base/storage.js';
 import { scopeOf } from './scope.js';
 
 /**

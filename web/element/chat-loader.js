@@ -5,7 +5,7 @@
  * conversation, that is named by its *key*.
  */
 
-import { code, errorOf } from '../errors.js';
+import { code, errorOf } from '../base/errors.js';
 import { keyOf } from '../model/conversation.js';
 import { parts } from '../parts.js';
 import { addressOf } from './address.js';
@@ -43,7 +43,7 @@ export class ChatLoader {
    * @param {object} place
    * @param {import('./interface.js').ChatElement & {texts: unknown}} place.element
    * @param {import('./shell.js').Shell} place.shell
-   * @param {import('../language.js').Texts} place.texts
+   * @param {import('../language/language.js').Texts} place.texts
    * @param {import('./runs.js').Runs} place.runs
    * @param {Owner} owner
    */

@@ -14,10 +14,10 @@
  * Most setters and attributes only note their values. `#update` then applies all of them together.
  */
 
-import { code, errorOf } from '../errors.js';
-import { Texts } from '../language.js';
+import { code, errorOf } from '../base/errors.js';
+import { Texts } from '../language/language.js';
 import { findJoinLink } from '../model/join-link.js';
-import { followAccent } from '../palette.js';
+import { followAccent } from './palette.js';
 import { parts } from '../parts.js';
 import { watchInvitations } from '../service/invitations.js';
 import { Additions } from './additions.js';

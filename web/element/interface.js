@@ -6,23 +6,23 @@
  * limited, or ''.
  */
 
-import { Client } from '../../sdk/js/client.js';
-import { readNotification } from '../../sdk/js/notification.js';
-import { code } from '../errors.js';
-import { layersOf } from '../layers.js';
+import { Client } from '../../sdk/js/api/client.js';
+import { readNotification } from '../../sdk/js/push/notification.js';
+import { code } from '../base/errors.js';
+import { layersOf } from '../chat/layers.js';
 import { keyOf, KIND, parseKey } from '../model/conversation.js';
 import { Page } from '../page.js';
 import { parts } from '../parts.js';
-import { explainOutside, leaveWhenSent } from '../rooms.js';
+import { explainOutside, leaveWhenSent } from '../chat/rooms.js';
 import { refreshOrDropCached } from '../service/cached.js';
-import { local } from '../storage.js';
-import sheet from '../styles.css';
+import { local } from '../base/storage.js';
+import sheet from '../styles/main.css';
 import { h } from '../view/dom.js';
-import { player } from '../view/player.js';
+import { player } from '../view/media/player.js';
 import { Ui } from '../view/ui.js';
 import { addressOf } from './address.js';
 import { disabledIn, themeOf } from './attributes.js';
-import { Registration } from './registration.js';
+import { Registration } from './device/registration.js';
 import { Renderers } from './renderers.js';
 import { callGetUsers, menuEntries, Site } from './site.js';
 import { warn } from './warn.js';
@@ -35,7 +35,7 @@ import { warn } from './warn.js';
  * @typedef {object} Place
  * @property {ChatElement} element
  * @property {HTMLElement} parent
- * @property {import('../language.js').Texts} texts they are loaded
+ * @property {import('../language/language.js').Texts} texts they are loaded
  * @property {import('../../sdk/js/link.js').Link} link
  * @property {string} scope its part of the browser's storage
  * @property {AbortSignal} signal

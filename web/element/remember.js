@@ -2,7 +2,7 @@
  * The attribute `remember`: keeps a floating chat open from one page of the site to the next, within one tab.
  */
 
-import { session } from '../storage.js';
+import { session } from '../base/storage.js';
 import { isOn } from './attributes.js';
 
 /**

@@ -4,7 +4,7 @@
 
 import { identityOf } from '../../sdk/js/token.js';
 import { accountOf } from './account.js';
-import { Offline } from './offline.js';
+import { Offline } from './device/offline.js';
 import { Prefetch } from './prefetch.js';
 import { UnreadCounter } from './unread.js';
 

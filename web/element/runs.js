@@ -7,11 +7,11 @@
 
 import { nodeUrl } from '../../sdk/js/link.js';
 import { identityOf } from '../../sdk/js/token.js';
-import { isSupported } from '../browsers.js';
-import { Visibility } from '../visibility.js';
-import { DeviceUser } from './device-user.js';
-import { Offline } from './offline.js';
-import { PushSetting } from './push.js';
+import { isSupported } from '../page/browsers.js';
+import { Visibility } from '../base/visibility.js';
+import { DeviceUser } from './device/device-user.js';
+import { Offline } from './device/offline.js';
+import { PushSetting } from './device/push.js';
 import { Run } from './run.js';
 import { Session } from './session.js';
 import { warn } from './warn.js';
@@ -249,7 +249,7 @@ export class Runs {
 
   /**
    * Handles a logout or a change of user in another element. See rule D in departure.js.
-   * @param {import('./device-user.js').Departure} departure
+   * @param {import('./device/device-user.js').Departure} departure
    */
   #userLeft({ account, isLogout }) {
     const run = this.current;

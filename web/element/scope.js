@@ -3,7 +3,7 @@
  */
 
 import { entriesIn } from '../service/upload-list.js';
-import { session } from '../storage.js';
+import { session } from '../base/storage.js';
 
 /**
  * Keeps the element's keys apart from those of the chat page, and of other users.

@@ -9,7 +9,7 @@
 
 import { Link } from '../../sdk/js/link.js';
 import { expiryOf, identityOf, isJwt, ownerOf } from '../../sdk/js/token.js';
-import { code, needsNewToken } from '../errors.js';
+import { code, needsNewToken } from '../base/errors.js';
 import { askToken, callbackError } from './callbacks.js';
 import { EarlySocket } from './early-socket.js';
 
@@ -55,7 +55,7 @@ export class Session {
   #timer;
   #earlySocket = new EarlySocket();
 
-  /** @param {string | undefined} url @param {Owner} owner @param {import('../visibility.js').Visibility} lifecycle */
+  /** @param {string | undefined} url @param {Owner} owner @param {import('../base/visibility.js').Visibility} lifecycle */
   constructor(url, owner, lifecycle) {
     this.owner = owner;
     const { WebSocket } = this.#earlySocket;
@@ -171,7 +171,7 @@ export class Session {
 
   /**
    * Goes on with a newer token, which can have a wider scope.
-   * @param {import('../../sdk/js/client.js').Client} client
+   * @param {import('../../sdk/js/api/client.js').Client} client
    */
   async widen(client) {
     return Boolean(this.owner.getToken()) && client.renewToken();

@@ -8,7 +8,7 @@ import style from './shell.css';
 
 /**
  * @typedef {object} View
- * @property {import('../language.js').Texts} texts
+ * @property {import('../language/language.js').Texts} texts
  * @property {'light' | 'dark'} theme
  * @property {boolean} isFloating
  * @property {boolean} isFullScreen a floating chat is open on a phone

@@ -3,7 +3,7 @@
  */
 
 /** @typedef {import('../../sdk/js/message.js').Message} Message */
-/** @typedef {import('../../sdk/js/client.js').Subject} Subject */
+/** @typedef {import('../../sdk/js/api/client.js').Subject} Subject */
 
 /**
  * A function that the attribute `disable` can switch off.

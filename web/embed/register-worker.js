@@ -3,7 +3,7 @@
  */
 
 import { languagesOf } from '../element/attributes.js';
-import { chooseLanguage } from '../locale.js';
+import { chooseLanguage } from '../language/locale.js';
 
 /** Rejects where there are no service workers: without HTTPS, and in some WebViews. @param {Element} element */
 export async function keepFiles(element) {

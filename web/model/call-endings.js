@@ -2,7 +2,7 @@
  * Chooses the sentence for a call that has ended or failed. Pure. It is loaded with the call's panel.
  */
 
-import { code, reasonOf } from '../errors.js';
+import { code, reasonOf } from '../base/errors.js';
 
 /** The keys of the texts, by the code of the error. @type {Record<string, string>} */
 const ERRORS = {

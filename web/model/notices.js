@@ -22,7 +22,7 @@ import { KIND } from './conversation.js';
  *
  * @typedef {{as: 'notice', text: string, sender: string}} Notice `sender`: as in `Change`
  *
- * @typedef {import('../language.js').Translate} Translate
+ * @typedef {import('../language/language.js').Translate} Translate
  * @typedef {{me: {id: string}, name(id: string, key?: string): string}} Names `key`: of the conversation
  */
 

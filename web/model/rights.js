@@ -10,7 +10,7 @@
 import { hasMembers, KIND } from './conversation.js';
 
 /** @typedef {{kind: number, target: string}} Place a conversation, or a message in it */
-/** @typedef {import('../../sdk/js/hosted.js').HostedGroup} HostedGroup */
+/** @typedef {import('../../sdk/js/api/hosted.js').HostedGroup} HostedGroup */
 
 /** What a scope can grant in a chatroom. Each right includes the earlier ones. */
 const ROOM_RIGHTS = ['read', 'write', 'moderate'];

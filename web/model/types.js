@@ -128,7 +128,7 @@
  * @property {boolean} open whether all members may add others; only discussions
  * @property {string} [lastName] only former groups without a `name`: the one from their notices, or ''
  * @property {boolean} [isHosted]
- * @property {import('../../sdk/js/hosted.js').HostedGroup | null} [hosted] the settings of a hosted group, as of when it was last open
+ * @property {import('../../sdk/js/api/hosted.js').HostedGroup | null} [hosted] the settings of a hosted group, as of when it was last open
  * @property {string} [portrait] only hosted groups
  * @property {string} [remark] the user's own name for the group
  * @property {Subject} [subject]
@@ -149,7 +149,7 @@
  *   rights: import('../../sdk/js/events.js').Rights | null,
  *   clockOffset: number,
  *   pushEnabled: boolean,
- *   enablePush(options: import('../../sdk/js/push.js').PushOptions): Promise<boolean>,
+ *   enablePush(options: import('../../sdk/js/push/push.js').PushOptions): Promise<boolean>,
  *   disablePush(): Promise<unknown>,
  *   upload(blob: Blob, options: {name: string, onProgress?(progress: {loaded: number, total: number}): void, signal?: AbortSignal}): Promise<{url: string}>,
  *   fileUrl(url: string): string,

@@ -5,7 +5,7 @@
  * A group is *proposed* if the site that embeds the chat names it, but the user is no member yet.
  */
 
-import { code } from '../errors.js';
+import { code } from '../base/errors.js';
 import { parseKey } from '../model/conversation.js';
 
 /** The pauses between the requests for the membership, ms. After the last one, the message fails with `not_member`. */

@@ -3,7 +3,7 @@
  * while the page is closed.
  */
 
-import { Visibility } from '../visibility.js';
+import { Visibility } from '../base/visibility.js';
 
 const MUTED = 'hongyan.muted';
 /** Time of the last sound of any tab. */

@@ -4,7 +4,7 @@
 
 import { sendOptions } from '../../sdk/js/message.js';
 import { smallestUlid } from '../../sdk/js/ulid.js';
-import { code, reasonOf, retryAfterOf } from '../errors.js';
+import { code, reasonOf, retryAfterOf } from '../base/errors.js';
 import { isId } from '../format.js';
 import { isShown } from '../model/content.js';
 import { hasMembers, HISTORY_PAGE, keyOf, KIND, parseKey } from '../model/conversation.js';

@@ -9,8 +9,8 @@
  * sent twice.
  */
 
-import { Locks, randomName, webLocks } from '../../sdk/js/locks.js';
-import { local } from '../storage.js';
+import { Locks, randomName, webLocks } from '../../sdk/js/storage/locks.js';
+import { local } from '../base/storage.js';
 import { MARKER, openFiles } from './upload-files.js';
 import { entriesIn, LIST } from './upload-list.js';
 
@@ -118,7 +118,7 @@ export class KeptUploads {
     else tab.removeItem(LIST);
   }
 
-  /** The result is undefined if IndexedDB is blocked or full. @type {import('../../sdk/js/table.js').Table['transact']} */
+  /** The result is undefined if IndexedDB is blocked or full. @type {import('../../sdk/js/storage/table.js').Table['transact']} */
   #transact(mode, operation) {
     return this.#files.transact(mode, operation).catch(() => undefined);
   }

@@ -6,7 +6,7 @@
  * sync.js loads it again.
  */
 
-import { code } from '../errors.js';
+import { code } from '../base/errors.js';
 import { keyOf, KIND, LIST_PAGE, parseKey } from '../model/conversation.js';
 
 /** So many conversations are loaded until the user asks for more. */

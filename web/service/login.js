@@ -6,7 +6,7 @@
  */
 
 import { expiryOf } from '../../sdk/js/token.js';
-import { local, session } from '../storage.js';
+import { local, session } from '../base/storage.js';
 
 const LOGIN = 'hongyan.login';
 const NOTICE = 'hongyan.notice';

@@ -8,7 +8,7 @@
  * results of writes.
  */
 
-import { code, retryAfterOf } from '../errors.js';
+import { code, retryAfterOf } from '../base/errors.js';
 import { KIND } from '../model/conversation.js';
 import { permissionOf } from '../model/outdated.js';
 import { restrictionOf } from '../model/permission.js';

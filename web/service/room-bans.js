@@ -3,7 +3,7 @@
  * cannot do that.
  */
 
-import { code } from '../errors.js';
+import { code } from '../base/errors.js';
 import { KIND } from '../model/conversation.js';
 import { setAlarm } from './alarm.js';
 

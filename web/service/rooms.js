@@ -2,7 +2,7 @@
  * The chatrooms that the user has joined. They are conversations of this tab only, and end when the user leaves.
  */
 
-import { code } from '../errors.js';
+import { code } from '../base/errors.js';
 import { keyOf, KIND, parseKey } from '../model/conversation.js';
 import { RoomBans } from './room-bans.js';
 import { ROOMS } from './stored.js';

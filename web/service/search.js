@@ -2,7 +2,7 @@
  * Finds messages, and users by name. If the server does not allow that, it finds users by their full id.
  */
 
-import { code } from '../errors.js';
+import { code } from '../base/errors.js';
 import { isCrossed } from '../model/calls.js';
 import { firstBytes, fitsId, ID_BYTES } from '../format.js';
 import { matching } from '../model/mentions.js';

@@ -7,9 +7,9 @@
  */
 
 import { Retry } from '../../sdk/js/retry.js';
-import { isPassing } from '../errors.js';
+import { isPassing } from '../base/errors.js';
 import { findJoinLink } from '../model/join-link.js';
-import { local, session } from '../storage.js';
+import { local, session } from '../base/storage.js';
 import { home, post, scoped, ServerError } from './login.js';
 
 /** The sign-ins that this browser has begun. Not per tab, because a provider can send a link by mail. */

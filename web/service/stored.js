@@ -2,9 +2,9 @@
  * The keys under which a chat keeps its state in the browser, and the removal of that state.
  */
 
-import { Overflow } from '../../sdk/js/overflow.js';
+import { Overflow } from '../../sdk/js/storage/overflow.js';
 import { Store } from '../../sdk/js/storage.js';
-import { DATABASES, local } from '../storage.js';
+import { DATABASES, local } from '../base/storage.js';
 import { MARKER, openFiles } from './upload-files.js';
 import { entriesIn, LIST } from './upload-list.js';
 
@@ -25,9 +25,9 @@ export const ANNOUNCEMENTS = 'hongyan.announcements';
  * Where a chat stores its state.
  *
  * @typedef {object} Keeping
- * @property {import('../storage.js').SafeStorage} login for what lasts until the logout, such as drafts
+ * @property {import('../base/storage.js').SafeStorage} login for what lasts until the logout, such as drafts
  * @property {boolean} [isShared] `login` is in `localStorage`, so all tabs see the same values
- * @property {import('../storage.js').SafeStorage} tab for what belongs to this tab
+ * @property {import('../base/storage.js').SafeStorage} tab for what belongs to this tab
  * @property {string} [owner] marks the user's files in IndexedDB, so that a logout finds those of all tabs
  * @property {() => boolean} isValid false after a logout, also in another tab
  * @property {boolean} snapshot whether to store messages for a start without a network

@@ -10,7 +10,7 @@
  * request that fails for a temporary reason is repeated.
  */
 
-import { code } from '../errors.js';
+import { code } from '../base/errors.js';
 import { AFTER_EVENT, AFTER_USE } from '../model/outdated.js';
 
 /** @typedef {import('../model/outdated.js').Part} Part */

@@ -5,7 +5,7 @@
  * its next page.
  */
 
-import { code } from '../errors.js';
+import { code } from '../base/errors.js';
 import { RECALLS } from './stored.js';
 
 /** @typedef {'recall' | 'edit' | 'react' | 'remove'} Change */

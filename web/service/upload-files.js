@@ -3,8 +3,8 @@
  * them, too.
  */
 
-import { Table } from '../../sdk/js/table.js';
-import { DATABASES } from '../storage.js';
+import { Table } from '../../sdk/js/storage/table.js';
+import { DATABASES } from '../base/storage.js';
 
 /**
  * @typedef {object} FileRow

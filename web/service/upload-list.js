@@ -21,7 +21,7 @@
 
 export const LIST = 'hongyan.uploads';
 
-/** @param {import('../storage.js').SafeStorage} tab @returns {Entry[]} oldest first */
+/** @param {import('../base/storage.js').SafeStorage} tab @returns {Entry[]} oldest first */
 export function entriesIn(tab) {
   const entries = tab.getJson(LIST);
   return Array.isArray(entries) ? entries : [];

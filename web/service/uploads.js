@@ -13,7 +13,7 @@
  * that room.
  */
 
-import { code, needsNewToken, retryAfterOf } from '../errors.js';
+import { code, needsNewToken, retryAfterOf } from '../base/errors.js';
 import { keyOf, KIND, parseKey } from '../model/conversation.js';
 import { textOf, withoutQuote } from '../model/replies.js';
 import { KeptUploads, newUploadId } from './kept-uploads.js';

@@ -8,7 +8,7 @@ import { rowsOf } from '../model/rows.js';
 import { Chat } from '../service/chat.js';
 import { announceArrivals } from '../view/arrivals.js';
 import { quoteTexts } from '../view/bubble.js';
-import { reactionLabel, shownReactions } from '../view/reactions.js';
+import { reactionLabel, shownReactions } from '../view/thread/reactions.js';
 import { annsStore, FakeClient, groupMessage, settle, ui } from './support/client.js';
 
 const CLUB = '3:club';

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Calling } from '../calling.js';
+import { Calling } from '../chat/calling.js';
 import { endingKey, errorKey } from '../model/call-endings.js';
 import { isCrossed, isInvitation } from '../model/calls.js';
 import { describe, preview } from '../model/content.js';

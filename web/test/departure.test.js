@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { accountOf } from '../element/account.js';
-import { afterLogout, afterNaming, namedBy } from '../element/departure.js';
+import { afterLogout, afterNaming, namedBy } from '../element/device/departure.js';
 
 const jwt = (claims) => `e30.${Buffer.from(JSON.stringify({ aud: 'hongyan', ...claims })).toString('base64url')}.x`;
 const URL = 'https://im.example.com';

@@ -10,7 +10,7 @@ import { restoreSnapshot, takeSnapshot } from '../model/snapshot.js';
 import { Store } from '../model/store.js';
 import { Chat } from '../service/chat.js';
 import { Search } from '../service/search.js';
-import { SafeStorage } from '../storage.js';
+import { SafeStorage } from '../base/storage.js';
 import { annsStore, FakeClient, message } from './support/client.js';
 
 test('a link ends where a sentence without spaces continues, and can begin with www', () => {

@@ -6,8 +6,8 @@ import { seeded } from '../../tests/support/random.js';
 import { Chat } from '../service/chat.js';
 import { Connection } from '../service/connection.js';
 import { Uploads } from '../service/uploads.js';
-import { prepare } from '../view/attachments.js';
-import { withoutMetadata } from '../view/metadata.js';
+import { prepare } from '../view/composer/attachments.js';
+import { withoutMetadata } from '../view/media/metadata.js';
 import { annsStore, error, FakeClient, settle } from './support/client.js';
 import { exif, jpegSegment, pngChunk, riffChunk } from './support/photos.js';
 

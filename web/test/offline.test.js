@@ -5,13 +5,13 @@ import { test } from 'node:test';
 import { Store as SdkStore } from '../../sdk/js/storage.js';
 import { expiryOf } from '../../sdk/js/token.js';
 import { accountOf } from '../element/account.js';
-import { Offline } from '../element/offline.js';
-import { removeUser } from '../element/user-data.js';
+import { Offline } from '../element/device/offline.js';
+import { removeUser } from '../element/device/user-data.js';
 import { restoreSnapshot, takeSnapshot } from '../model/snapshot.js';
 import { Store } from '../model/store.js';
 import { refreshOrDropCached } from '../service/cached.js';
 import { SNAPSHOT } from '../service/stored.js';
-import { local } from '../storage.js';
+import { local } from '../base/storage.js';
 
 const NODE = 'https://im.example.com';
 const jwt = (claims) => `e30.${Buffer.from(JSON.stringify({ aud: 'hongyan', ...claims })).toString('base64url')}.x`;

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Texts } from '../language.js';
+import { Texts } from '../language/language.js';
 import { textsIn } from './support/texts.js';
 
 async function warningsFor(own) {

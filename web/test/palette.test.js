@@ -3,9 +3,9 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { describe, it } from 'node:test';
-import { derive } from '../palette.js';
+import { derive } from '../element/palette.js';
 
-const SHEET = readFileSync(new URL('../palette.css', import.meta.url), 'utf8');
+const SHEET = readFileSync(new URL('../styles/palette.css', import.meta.url), 'utf8');
 const RUNS = 2000;
 
 /** @typedef {number[]} Rgb red, green and blue in sRGB, each from 0 to 1 */

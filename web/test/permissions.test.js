@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { canWrite, restrictionOf, slowWait } from '../model/permission.js';
 import { Rights } from '../model/rights.js';
 import { takeSnapshot } from '../model/snapshot.js';
-import { hintOf } from '../view/log-head.js';
+import { hintOf } from '../view/thread/log-head.js';
 import { annsStore, error, FakeClient, groupMessage, message } from './support/client.js';
 import { pass, servicesOf } from './support/services.js';
 

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isGone, referenceTo } from '../model/replies.js';
-import { withdrawQuotes } from '../quotes.js';
+import { withdrawQuotes } from '../chat/quotes.js';
 import { annsStore, FakeClient, groupMessage, settle } from './support/client.js';
 
 const thread = (fields) => ({ loaded: true, more: false, items: [{ id: 'c' }, { id: 'e' }, { id: '' }], ...fields });

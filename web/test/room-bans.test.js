@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { followRooms } from '../rooms.js';
+import { followRooms } from '../chat/rooms.js';
 import { Rooms } from '../service/rooms.js';
 import { annsStore, error, FakeClient, ui } from './support/client.js';
 import { pass } from './support/services.js';

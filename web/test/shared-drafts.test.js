@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Memory } from '../service/memory.js';
-import { SafeStorage } from '../storage.js';
+import { SafeStorage } from '../base/storage.js';
 import { annsStore } from './support/client.js';
 
 const KEY = '3:team';

@@ -5,7 +5,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { describe, it } from 'node:test';
 
 /** The manual is not part of the chat. */
-const SHEETS = ['', 'element/']
+const SHEETS = ['', 'element/', 'styles/']
   .flatMap((folder) => readdirSync(new URL(`../${folder}`, import.meta.url)).map((name) => folder + name))
   .filter((name) => name.endsWith('.css') && name !== 'docs.css');
 
@@ -37,7 +37,7 @@ describe('the style sheets', () => {
   });
 
   it('use logical properties instead of left and right', () => {
-    assert.ok(SHEETS.includes('chat.css'));
+    assert.ok(SHEETS.includes('styles/chat.css'));
     for (const name of SHEETS) {
       assert.deepEqual(physicalIn(readFileSync(new URL(`../${name}`, import.meta.url), 'utf8')), [], name);
     }

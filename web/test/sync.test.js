@@ -5,7 +5,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Reading } from '../reading.js';
+import { Reading } from '../chat/reading.js';
 import { annsStore, error, FakeClient, groupMessage, message, settle } from './support/client.js';
 import { pass, servicesOf } from './support/services.js';
 

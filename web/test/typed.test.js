@@ -3,14 +3,14 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { applyAmendment } from '../../sdk/js/amendments.js';
+import { applyAmendment } from '../../sdk/js/api/amendments.js';
 import { describe, preview } from '../model/content.js';
 import { fold } from '../model/fold.js';
 import { afterChange, findMentions, matching, mentionQuery, typedMention } from '../model/mentions.js';
 import { forwarded, referenceTo } from '../model/replies.js';
 import { Changes } from '../service/changes.js';
 import { Memory } from '../service/memory.js';
-import { SafeStorage } from '../storage.js';
+import { SafeStorage } from '../base/storage.js';
 import { excerpt } from '../view/search.js';
 import { annsStore, FakeClient, message, ui } from './support/client.js';
 

@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { forSeeds } from '../../tests/support/random.js';
-import { prepare } from '../view/attachments.js';
-import { withoutVideoMetadata } from '../view/video-metadata.js';
+import { prepare } from '../view/composer/attachments.js';
+import { withoutVideoMetadata } from '../view/media/video-metadata.js';
 import { box, largeBox, PLACE, track } from './support/videos.js';
 
 const TYPE = box('ftyp', 'isom');

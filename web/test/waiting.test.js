@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { forward } from '../forward.js';
+import { forward } from '../chat/forward.js';
 import { Chat } from '../service/chat.js';
 import { annsStore, error, FakeClient, message, settle, ui } from './support/client.js';
 

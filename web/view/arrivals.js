@@ -5,7 +5,7 @@
 
 import { KIND } from '../model/conversation.js';
 import { markedPreview } from './preview.js';
-import { fullName } from './subject.js';
+import { fullName } from './thread/subject.js';
 
 /** How long the name of a new sender is awaited, ms. */
 const NAME_WAIT = 500;

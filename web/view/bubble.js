@@ -6,15 +6,15 @@ import { bytes, duration, isJumbo } from '../format.js';
 import { describe, quoted } from '../model/content.js';
 import { keyOf, KIND } from '../model/conversation.js';
 import { shownQuote } from '../model/replies.js';
-import { attachment, attachmentParts } from './attachment-card.js';
-import { callRecord } from './call-record.js';
+import { attachment, attachmentParts } from './composer/attachment-card.js';
+import { callRecord } from './thread/call-record.js';
 import { h, icon } from './dom.js';
 import { formatted } from './formatted.js';
 import { outLink } from './links.js';
 import { pictureSource } from './media.js';
 import { quotePicture, screenedPreview, thumbnailOf } from './preview.js';
-import { sharpenWhenSeen } from './sharp-photo.js';
-import { voice } from './voice.js';
+import { sharpenWhenSeen } from './media/sharp-photo.js';
+import { voice } from './media/voice.js';
 
 /** @typedef {import('./ui.js').Ui} Ui */
 /** @typedef {import('../model/content.js').Description} Description */

@@ -3,16 +3,16 @@
  */
 
 import { h, isComposing, setText } from './dom.js';
-import { code } from '../errors.js';
+import { code } from '../base/errors.js';
 import { bytes, duration } from '../format.js';
 import { objectOf } from '../model/fields.js';
 import { mentionFields } from '../model/mentions.js';
 import { parts } from '../parts.js';
-import { ComposerFocus } from './composer-focus.js';
+import { ComposerFocus } from './composer/focus.js';
 import { CONTENT_LIMIT } from './media.js';
 import { MentionList } from './mention-list.js';
 import { quotePicture } from './preview.js';
-import { askFiles } from './send-files.js';
+import { askFiles } from './composer/send-files.js';
 
 /** @typedef {import('./ui.js').Ui} Ui */
 

@@ -2,7 +2,7 @@
  * The dialogs in which users see and sign out their devices, and add one (docs/sign-in.md).
  */
 
-import { isPassing } from '../errors.js';
+import { isPassing } from '../base/errors.js';
 import { listTime } from '../format.js';
 import { home, post } from '../service/login.js';
 import { copyText } from './clipboard.js';

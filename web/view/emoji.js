@@ -1,15 +1,15 @@
 /**
  * The emoji picker, with its search.
  *
- * Opened with the mouse, it focuses its search. A click on an emoji returns the focus to the text field (composer-focus.js).
+ * Opened with the mouse, it focuses its search. A click on an emoji returns the focus to the text field (composer/focus.js).
  * With the keyboard, the arrow keys select an emoji, and Escape closes.
  */
 
-import style from '../emoji.css';
+import style from '../styles/emoji.css';
 import { basicEmoji, findEmoji } from '../model/emoji.js';
 import { forward } from './direction.js';
 import { fill, focusIn, h, isComposing } from './dom.js';
-import { loadEmoji } from './emoji-list.js';
+import { loadEmoji } from './composer/emoji-list.js';
 import { adoptSheet } from './sheets.js';
 
 /** @typedef {import('./ui.js').Ui} Ui */

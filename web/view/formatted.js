@@ -9,7 +9,7 @@ import { parsePlain, plainText } from '../model/inline.js';
 import { parseMarkdown } from '../model/markdown.js';
 import { EVERYBODY, findMentions, mentionedUsers } from '../model/mentions.js';
 import { LANGUAGES } from '../texts/words.js';
-import { hasRightToLeft } from '../wording.js';
+import { hasRightToLeft } from '../language/wording.js';
 import { h } from './dom.js';
 import { outLink } from './links.js';
 

@@ -7,7 +7,7 @@ import { KIND } from '../model/conversation.js';
 import { confirm, dialog } from './dialogs.js';
 import { fill, h, icon, iconButton, isComposing } from './dom.js';
 import { totalText } from './header.js';
-import { fullName } from './subject.js';
+import { fullName } from './thread/subject.js';
 
 /** @typedef {import('./ui.js').Ui} Ui */
 /** @typedef {import('../model/types.js').Group} Group */

@@ -4,7 +4,7 @@
 
 import { KIND } from '../model/conversation.js';
 import { fill, h, setText } from './dom.js';
-import { drawSubject } from './subject.js';
+import { drawSubject } from './thread/subject.js';
 
 /** @typedef {import('./ui.js').Ui} Ui */
 /** @typedef {import('../model/store.js').Store} Store */

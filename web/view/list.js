@@ -14,7 +14,7 @@ import { openMenu, pressed } from './menu.js';
 import { progressIcon } from './message.js';
 import { directionOf } from './formatted.js';
 import { markedPreview } from './preview.js';
-import { fullName } from './subject.js';
+import { fullName } from './thread/subject.js';
 
 /** @typedef {import('./ui.js').Ui} Ui */
 /** @typedef {import('../model/types.js').Conversation} Conversation */

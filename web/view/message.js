@@ -13,8 +13,8 @@ import { bubbleBody, quoteTexts, quoteThumbnail } from './bubble.js';
 import { copyText } from './clipboard.js';
 import { fill, h, icon, setText } from './dom.js';
 import { pressed, siteActions } from './menu.js';
-import { drawReactions, OFFERED } from './reactions.js';
-import { partOf, senderFace, senderName, showsSender } from './sender.js';
+import { drawReactions, OFFERED } from './thread/reactions.js';
+import { partOf, senderFace, senderName, showsSender } from './thread/sender.js';
 
 /** @typedef {import('./ui.js').Ui} Ui */
 /** @typedef {import('../model/rows.js').Row} Row */

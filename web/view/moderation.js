@@ -8,13 +8,13 @@ import { explain, field, formDialog, refill, select } from './contacts/controls.
 import { confirm, dialog } from './dialogs.js';
 import { h, setText } from './dom.js';
 import { previewIn } from './preview.js';
-import { reactionLabel } from './reactions.js';
+import { reactionLabel } from './thread/reactions.js';
 
 /** @typedef {import('../page.js').Page} Page */
 /** @typedef {import('./ui.js').Ui} Ui */
 /** @typedef {import('../model/types.js').Item} Item */
 /** @typedef {import('../model/types.js').Conversation} Conversation */
-/** @typedef {import('../../sdk/js/moderation.js').Penalties} Penalties */
+/** @typedef {import('../../sdk/js/api/moderation.js').Penalties} Penalties */
 
 /**
  * @typedef {object} Offender

@@ -2,7 +2,7 @@
  * Dialogs that start a conversation: with a user, a group, or a chatroom. And those that select members or receivers.
  */
 
-import { code } from '../errors.js';
+import { code } from '../base/errors.js';
 import { fitsId } from '../format.js';
 import { joinNames } from '../model/notices.js';
 import { dialog } from './dialogs.js';

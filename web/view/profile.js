@@ -4,7 +4,7 @@
 
 import { dialog } from './dialogs.js';
 import { fill, h, setText } from './dom.js';
-import { draw, PictureError, toBlob } from './shrink.js';
+import { draw, PictureError, toBlob } from './media/shrink.js';
 
 /** @typedef {import('./ui.js').Ui} Ui */
 

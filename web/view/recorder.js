@@ -3,7 +3,7 @@
  */
 
 import { toBase64 } from './sniff.js';
-import { AMR_RATE, samplesOf, toAmr } from './codec.js';
+import { AMR_RATE, samplesOf, toAmr } from './media/codec.js';
 
 /** @typedef {import('./ui.js').Ui} Ui */
 

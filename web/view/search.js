@@ -10,7 +10,7 @@ import { fold } from '../model/fold.js';
 import { dialog } from './dialogs.js';
 import { fill, h, icon, isComposing } from './dom.js';
 import { audienceMark } from './preview.js';
-import { fullName } from './subject.js';
+import { fullName } from './thread/subject.js';
 
 /** @typedef {import('../model/types.js').Message} Message */
 /** @typedef {import('../page.js').Page} Page */

@@ -11,12 +11,12 @@ import { isCrossed } from '../model/calls.js';
 import { countText } from '../model/conversation.js';
 import { around, rowsOf } from '../model/rows.js';
 import { dividerOf, newestId } from '../model/thread.js';
-import { Albums } from './albums.js';
-import { Anchor } from './anchor.js';
+import { Albums } from './thread/albums.js';
+import { Anchor } from './thread/anchor.js';
 import { arrange, fill, focusIn, h, icon, morph } from './dom.js';
-import { Folds } from './folds.js';
-import { replyGestures } from './gestures.js';
-import { drawLogHead } from './log-head.js';
+import { Folds } from './thread/folds.js';
+import { replyGestures } from './thread/gestures.js';
+import { drawLogHead } from './thread/log-head.js';
 import { isVeryTall } from './media.js';
 import { openMenu, pressed } from './menu.js';
 import { actionsOf, createRow, signature, stateOf, updateBubble } from './message.js';
@@ -59,7 +59,7 @@ export class ThreadView {
   /** @type {Map<string, Drawn>} */
   #drawn = new Map();
   #key = '';
-  /** The drawn messages, in their order. @type {import('./anchor.js').Message[]} */
+  /** The drawn messages, in their order. @type {import('./thread/anchor.js').Message[]} */
   #messages = [];
   /** `versionOf` the drawn thread. @type {ReturnType<typeof versionOf>} */
   #version;
@@ -76,7 +76,7 @@ export class ThreadView {
   /**
    * The place and the height of the view when the user last saw a streamed message that was not finished.
    *
-   * @type {{place: import('./anchor.js').Place | null, height: number} | null}
+   * @type {{place: import('./thread/anchor.js').Place | null, height: number} | null}
    */
   #beforeGrowth = null;
   /** Whether the log had a height, and its thread was loaded, at the last change. */

@@ -6,7 +6,7 @@
  * with `signal`.
  */
 
-import { code, reasonOf, retryAfterOf } from '../errors.js';
+import { code, reasonOf, retryAfterOf } from '../base/errors.js';
 import { endTime, hue, initials, webAddress } from '../format.js';
 import { Clicks } from './clicks.js';
 import { h, icon, setText } from './dom.js';
@@ -79,8 +79,8 @@ export class Ui extends EventTarget {
   /**
    * @param {object} options
    * @param {HTMLElement} options.frame contains all elements of the chat. It is in the document or in a shadow root
-   * @param {import('../language.js').Texts} options.texts
-   * @param {import('../storage.js').SafeStorage} options.preferences
+   * @param {import('../language/language.js').Texts} options.texts
+   * @param {import('../base/storage.js').SafeStorage} options.preferences
    * @param {AbortSignal} options.signal aborts when the chat is removed
    */
   constructor({ frame, texts, preferences, signal }) {

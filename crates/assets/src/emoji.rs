@@ -1,4 +1,4 @@
-//! The list that the emoji picker of the chat loads (`web/view/emoji-list.js`).
+//! The list that the emoji picker of the chat loads (`web/view/composer/emoji-list.js`).
 
 use emojis::{Emoji, Group};
 use serde_json::{Value, json};

@@ -1,13 +1,13 @@
 /**
- * The client on a platform other than a browser: the methods of ../client.js, with the adapters of that platform.
+ * The client on a platform other than a browser: the methods of ../api/client.js, with the adapters of that platform.
  *
  * An app is one device. It keeps its name in storage without the lock that tabs need, because a lock would outlast an
  * app that was killed.
  */
 
-import { Client } from '../client.js';
+import { Client } from '../api/client.js';
 import { Link } from '../link.js';
-import { randomName } from '../locks.js';
+import { randomName } from '../storage/locks.js';
 import { memoryStorage } from '../storage.js';
 import { isBrowser } from './globals.js';
 import { toFetch } from './requests.js';
@@ -80,7 +80,7 @@ export class AppClient extends Base {
     });
   }
 
-  /** @param {any} blob @param {import('../files.js').UploadOptions} options */
+  /** @param {any} blob @param {import('../api/files.js').UploadOptions} options */
   #uploadInParts(blob, options) {
     return super.upload(blob, options);
   }

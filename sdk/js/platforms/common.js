@@ -1,9 +1,9 @@
 /** What the entry point of each platform exports besides its client. */
 
-export { applyAmendment } from '../amendments.js';
+export { applyAmendment } from '../api/amendments.js';
 export { HongyanError } from '../errors.js';
 export { VERSION } from '../link.js';
-export { readNotification } from '../notification.js';
+export { readNotification } from '../push/notification.js';
 export { smallestUlid, ulidTime } from '../ulid.js';
 export { AbortController } from './globals.js';
 

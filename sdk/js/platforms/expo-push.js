@@ -6,7 +6,7 @@
 
 import { useEffect, useRef, useState } from 'react';
 import { AppState, Platform } from 'react-native';
-import { readNotification } from '../notification.js';
+import { readNotification } from '../push/notification.js';
 
 /**
  * @typedef {{remove(): void}} Subscription

@@ -6,14 +6,14 @@
  */
 
 import { HongyanError } from '../errors.js';
-import { TIMEOUT, abortable, refusal } from '../files.js';
+import { TIMEOUT, abortable, refusal } from '../api/files.js';
 import { AbortController, URLSearchParams } from './globals.js';
 import { awaitReply, isSuccess } from './requests.js';
 
 /**
- * @typedef {import('../files.js').UploadedFile} UploadedFile
+ * @typedef {import('../api/files.js').UploadedFile} UploadedFile
  * @typedef {import('./event-target.js').Signal} Signal
- * @typedef {Omit<import('../files.js').UploadOptions, 'signal'> & {signal?: Signal}} UploadOptions
+ * @typedef {Omit<import('../api/files.js').UploadOptions, 'signal'> & {signal?: Signal}} UploadOptions
  *
  * @typedef {{url: string, token: string, path: string, name: string, progress: (loaded: number,
  *   total: number) => void}} Form its fields are `token` and `file`. `progress`: bytes of the request
@@ -72,7 +72,7 @@ export async function withController(signal, upload) {
 
 /**
  * Gets an upload token, lets the platform send the form, and looks up the stored file by the key in the reply.
- * @param {Pick<import('../client.js').Client, 'url' | 'node' | 'uploadToken' | 'fileWithKey'>} client
+ * @param {Pick<import('../api/client.js').Client, 'url' | 'node' | 'uploadToken' | 'fileWithKey'>} client
  * @param {SendForm} send
  * @param {string} path
  * @param {UploadOptions & {name: string}} options

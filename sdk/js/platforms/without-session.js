@@ -1,11 +1,11 @@
 /** The functions of the SDK that need no client, with the requests and the storage of a platform. */
 
-import { endPush, pushUser } from '../push-memory.js';
+import { endPush, pushUser } from '../push/memory.js';
 import { singleRequest } from '../single-request.js';
 import { isBrowser } from './globals.js';
 import { toFetch } from './requests.js';
 
-/** @typedef {import('../push-memory.js').StoreOptions} StoreOptions */
+/** @typedef {import('../push/memory.js').StoreOptions} StoreOptions */
 
 /** @param {() => import('./client.js').Adapters} getAdapters */
 export function functionsWithoutSession(getAdapters) {

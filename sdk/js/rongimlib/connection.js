@@ -1,6 +1,6 @@
 /** The connection of the page: selects the node, reports the connection status, and runs operations of the engine. */
 
-import { Client } from '../client.js';
+import { Client } from '../api/client.js';
 import { Link } from '../link.js';
 import { memoryStorage } from '../storage.js';
 import { homeUrl, nodeUrls, originInstead } from './addresses.js';

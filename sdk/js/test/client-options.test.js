@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, test } from 'node:test';
 import { until } from '../../../tests/support/wait.js';
-import { Client } from '../client.js';
+import { Client } from '../api/client.js';
 import { Link } from '../link.js';
 import { memoryStorage } from '../storage.js';
 import { client, text } from '../../../tests/support/sdk-client.js';

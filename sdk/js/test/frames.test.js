@@ -21,7 +21,7 @@ const without = (list, others) => list.filter((name) => !others.includes(name));
 
 const manual = read('docs/protocol.md', 'docs/push.md');
 const sdk = read(
-  ...['sdk/js', 'sdk/js/calls'].flatMap((directory) =>
+  ...['sdk/js', 'sdk/js/api', 'sdk/js/calls', 'sdk/js/push', 'sdk/js/storage'].flatMap((directory) =>
     readdirSync(join(root, directory))
       .filter((name) => /^[a-z].*\.js$/.test(name))
       .map((name) => `${directory}/${name}`),

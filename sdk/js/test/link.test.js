@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { test } from 'node:test';
 import { setImmediate as nextTask } from 'node:timers/promises';
-import { Client } from '../client.js';
+import { Client } from '../api/client.js';
 import { Link } from '../link.js';
 import { memoryStorage } from '../storage.js';
 import { FakeServer } from './support/fake-server/index.js';

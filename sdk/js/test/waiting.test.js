@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { Files } from '../files.js';
+import { Files } from '../api/files.js';
 import { ulidTime } from '../ulid.js';
 import { SessionHarness, texts, transmitted } from './support/session-harness.js';
 

@@ -26,7 +26,10 @@ export const BUNDLES = {
   'dist/react-native-chat.cjs': { entry: 'platforms/react-native-chat.js', format: 'cjs' },
 };
 
-const IMPORT = `import { ${Object.keys(globals).join(', ')}, realm as globalThis } from './platforms/globals.js';`;
+const GLOBALS = JSON.stringify(resolve(ROOT, 'platforms/globals.js'));
+const IMPORT = `import { ${Object.keys(globals).join(', ')}, realm as globalThis } from ${GLOBALS};`;
+/** The directories whose modules also run in browsers. */
+const SHARED = ['.', 'api', 'push', 'storage'].map((name) => resolve(ROOT, name));
 
 /** Properties that get short names. Only the SDK uses them, and they are neither stored nor sent. */
 const INTERNAL_PROPERTIES = `addMessage awaitedUser bytesInFlight catchingUp connectionLost endLeftovers explainsReplaced
@@ -38,7 +41,7 @@ const importGlobals = {
   name: 'import-globals',
   setup(bundler) {
     bundler.onLoad({ filter: /\.js$/ }, async ({ path }) => {
-      return dirname(path) === ROOT ? { contents: IMPORT + (await readFile(path, 'utf8')) } : undefined;
+      return SHARED.includes(dirname(path)) ? { contents: IMPORT + (await readFile(path, 'utf8')) } : undefined;
     });
   },
 };

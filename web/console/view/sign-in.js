@@ -2,7 +2,7 @@
  * Signs in with a link, or at the OpenID Connect provider.
  */
 
-import { session } from '../../storage.js';
+import { session } from '../../base/storage.js';
 import { h } from '../../view/dom.js';
 import { asFailure, call, Failure, hasToken, keepToken } from '../api.js';
 import { t } from '../language.js';

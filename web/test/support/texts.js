@@ -1,6 +1,6 @@
 /** The texts of a language, loaded. */
 
-import { Texts } from '../../language.js';
+import { Texts } from '../../language/language.js';
 
 /** @param {string} tag @param {unknown} [own] */
 export async function textsIn(tag, own) {

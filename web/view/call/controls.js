@@ -2,7 +2,7 @@
  * The buttons of a call's panel.
  */
 
-import { code } from '../../errors.js';
+import { code } from '../../base/errors.js';
 import { h, setText, svg } from '../dom.js';
 import { drawings } from '../icons.js';
 
@@ -125,7 +125,7 @@ export class ControlButton {
     this.element = h('button', props, this.#disc, this.#caption);
   }
 
-  /** @param {Control} control @param {import('../../language.js').Translate} t */
+  /** @param {Control} control @param {import('../../language/language.js').Translate} t */
   draw(control, t) {
     const { label, symbol, isShown, isPressed } = control;
     if (symbol !== this.#control.symbol || !this.#disc.firstChild) {

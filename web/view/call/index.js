@@ -4,8 +4,8 @@
  */
 
 import { Calls } from '../../../sdk/js/calls.js';
-import style from '../../call.css';
-import { code, retryAfterOf } from '../../errors.js';
+import style from '../../styles/call.css';
+import { code, retryAfterOf } from '../../base/errors.js';
 import { endingKey, errorKey, mayLackCamera } from '../../model/call-endings.js';
 import { titleKey } from '../../model/calls.js';
 import { keyOf } from '../../model/conversation.js';

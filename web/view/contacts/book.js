@@ -4,14 +4,14 @@
 
 import { dialog } from '../dialogs.js';
 import { fill, h } from '../dom.js';
-import { badge } from '../tabs.js';
+import { badge } from '../list/tabs.js';
 import { entry, personContent, refill, searchField, whileOpen } from './controls.js';
 import { findPeople } from './find.js';
 import { PagedList } from './paged-list.js';
 import { showRequests } from './requests.js';
 
-/** @typedef {import('../../contacts.js').Contacts} Contacts */
-/** @typedef {import('../../../sdk/js/contacts.js').Contact & {friend?: boolean}} Contact */
+/** @typedef {import('../../chat/contacts.js').Contacts} Contacts */
+/** @typedef {import('../../../sdk/js/api/contacts.js').Contact & {friend?: boolean}} Contact */
 
 /**
  * A search field and the list of the friends or of all users. A row opens the user's card.

@@ -4,7 +4,7 @@
  * The *reader* is the signed-in user, and `user` is the one on the card. A *nickname* is the user's name in one group.
  */
 
-import { code } from '../../errors.js';
+import { code } from '../../base/errors.js';
 import { keyOf, KIND } from '../../model/conversation.js';
 import { canRemove, canRename, roleOf } from '../../model/roles.js';
 import { confirm, dialog } from '../dialogs.js';
@@ -25,8 +25,8 @@ import {
 import { transferTo } from './group-admin.js';
 import { editCard } from './own-card.js';
 
-/** @typedef {import('../../contacts.js').Contacts} Contacts */
-/** @typedef {import('../../../sdk/js/contacts.js').Card} Card */
+/** @typedef {import('../../chat/contacts.js').Contacts} Contacts */
+/** @typedef {import('../../../sdk/js/api/contacts.js').Card} Card */
 
 /** Longest text of a request, and longest remark or nickname. */
 const TEXT_LENGTH = 128;

@@ -2,7 +2,7 @@
  * The rows, fields and forms that the dialogs about contacts and groups share.
  */
 
-import { code, reasonOf } from '../../errors.js';
+import { code, reasonOf } from '../../base/errors.js';
 import { distinctId } from '../../format.js';
 import { dialog } from '../dialogs.js';
 import { fill, h, icon, isComposing, setText } from '../dom.js';

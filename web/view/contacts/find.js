@@ -7,7 +7,7 @@ import { h } from '../dom.js';
 import { personContent, searchField } from './controls.js';
 import { PagedList } from './paged-list.js';
 
-/** @typedef {import('../../contacts.js').Contacts} Contacts */
+/** @typedef {import('../../chat/contacts.js').Contacts} Contacts */
 /** @typedef {import('../../model/types.js').Person} Person */
 
 /** The users with their own names. @param {Contacts} contacts @param {string} text @returns {Promise<Person[]>} */

@@ -11,8 +11,8 @@ import { attempt, field, formDialog, select } from './controls.js';
 import { listMembers, memberPages } from './members.js';
 import { pickPeople } from './picker.js';
 
-/** @typedef {import('../../contacts.js').Contacts} Contacts */
-/** @typedef {import('../../../sdk/js/hosted.js').HostedGroup} HostedGroup */
+/** @typedef {import('../../chat/contacts.js').Contacts} Contacts */
+/** @typedef {import('../../../sdk/js/api/hosted.js').HostedGroup} HostedGroup */
 
 const MAX_MANAGERS = 10;
 const RANKS = ['members', 'managers', 'owner'];

@@ -12,8 +12,8 @@ import { formatted } from '../formatted.js';
 import { markedPreview } from '../preview.js';
 import { editText, refill, whileOpen } from './controls.js';
 
-/** @typedef {import('../../contacts.js').Contacts} Contacts */
-/** @typedef {import('../../../sdk/js/hosted.js').HostedGroup} HostedGroup */
+/** @typedef {import('../../chat/contacts.js').Contacts} Contacts */
+/** @typedef {import('../../../sdk/js/api/hosted.js').HostedGroup} HostedGroup */
 
 const ANNOUNCEMENT_LENGTH = 1024;
 

@@ -3,7 +3,7 @@
  * style.
  */
 
-import style from '../../contacts.css';
+import style from '../../styles/contacts.css';
 import { adoptSheet } from '../sheets.js';
 
 export { Book } from './book.js';

@@ -10,8 +10,8 @@ import { confirm, dialog } from '../dialogs.js';
 import { h, setText } from '../dom.js';
 import { attempt, explain, field, formDialog } from './controls.js';
 
-/** @typedef {import('../../contacts.js').Contacts} Contacts */
-/** @typedef {import('../../../sdk/js/hosted.js').HostedGroup} HostedGroup */
+/** @typedef {import('../../chat/contacts.js').Contacts} Contacts */
+/** @typedef {import('../../../sdk/js/api/hosted.js').HostedGroup} HostedGroup */
 
 const TEXT_LENGTH = 128;
 /** All these error codes get one text, because the server does not say whether the group exists. */

@@ -5,8 +5,8 @@
 import { h } from '../dom.js';
 import { field, formDialog, select } from './controls.js';
 
-/** @typedef {import('../../contacts.js').Contacts} Contacts */
-/** @typedef {import('../../../sdk/js/contacts.js').Card} Card */
+/** @typedef {import('../../chat/contacts.js').Contacts} Contacts */
+/** @typedef {import('../../../sdk/js/api/contacts.js').Card} Card */
 
 /** Longest values, as on the server. */
 const TEXT_LENGTH = 32;

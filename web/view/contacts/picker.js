@@ -17,7 +17,7 @@ import { PagedList } from './paged-list.js';
  */
 
 /**
- * @param {import('../../contacts.js').Contacts} contacts
+ * @param {import('../../chat/contacts.js').Contacts} contacts
  * @param {object} options
  * @param {string} options.title
  * @param {Source[]} options.sources

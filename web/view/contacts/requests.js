@@ -10,8 +10,8 @@ import { attempt, segments, whileOpen } from './controls.js';
 import { showPreview } from './join.js';
 import { PagedList } from './paged-list.js';
 
-/** @typedef {import('../../contacts.js').Contacts} Contacts */
-/** @typedef {import('../../../sdk/js/contacts.js').ContactRequest} Request */
+/** @typedef {import('../../chat/contacts.js').Contacts} Contacts */
+/** @typedef {import('../../../sdk/js/api/contacts.js').ContactRequest} Request */
 
 /** @param {Contacts} contacts */
 export function showRequests(contacts) {

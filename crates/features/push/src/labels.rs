@@ -54,7 +54,7 @@ impl Labels {
     }
 }
 
-/// The name of the file for a tag. That file need not exist. `web/locale.js` chooses the same for the tags
+/// The name of the file for a tag. That file need not exist. `web/language/locale.js` chooses the same for the tags
 /// that devices send.
 fn file_name(tag: &str) -> String {
     let tag = tag.trim().to_ascii_lowercase();

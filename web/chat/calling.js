@@ -1,0 +1,98 @@
+/**
+ * What a chat has of calls before the first one: the buttons, and records that change with time. The rest is the part
+ * `view/call/`, which is loaded when the user dials or an invitation arrives.
+ */
+
+import { isInvitation, recordOf } from '../model/calls.js';
+import { keyOf } from '../model/conversation.js';
+import { canWrite } from '../model/permission.js';
+import { parts } from '../parts.js';
+import { setAlarm } from '../service/alarm.js';
+import { player } from '../view/media/player.js';
+
+/** @typedef {import('../model/types.js').Message} Message */
+
+/** While a record says that it rings, it is drawn again this often, ms. No event tells that its time is over. */
+const REDRAW = 1000;
+
+export class Calling {
+  /** The loaded part. @type {import('../view/call/index.js').CallView | undefined} */
+  view;
+  #isStopped = false;
+  #cancelAlarm = () => {};
+
+  /** @param {import('../page.js').Page} page */
+  constructor(page) {
+    this.page = page;
+  }
+
+  get #isOffered() {
+    return Boolean(this.page.sdk.callSettings) && this.page.ui.has('calls') && !this.#isStopped;
+  }
+
+  /** Whether the user can call the other user of the open conversation. */
+  get canCall() {
+    const { store } = this.page;
+    const c = store.conversations.get(store.open);
+    if (!c || !this.#isOffered) return false;
+
+    const partner = store.people.partner(c);
+    return partner !== '' && !store.people.isNotes(c) && !store.people.blocked.has(partner) && canWrite(store, c);
+  }
+
+  /** Whether this chat rings for the calls of a conversation. @param {{kind: number, target: string}} conversation */
+  ringsIn({ kind, target }) {
+    const { only, host } = this.page;
+    return this.#isOffered && host.canRing?.() !== false && (!only || only === keyOf(kind, target));
+  }
+
+  /** Whether this chat rings for a message. @param {Message} m */
+  ringsFor(m) {
+    return this.ringsIn(m) && isInvitation(m, this.page.store.now());
+  }
+
+  /** Rings if a record is an invitation. @param {import('../../sdk/js/message.js').Message} record */
+  notice(record) {
+    if (this.ringsFor(record)) this.#withView((view) => view.notice(record));
+  }
+
+  /** Calls the other user of the open conversation. @param {boolean} video */
+  start(video) {
+    const { store } = this.page;
+    const c = store.conversations.get(store.open);
+    if (c) this.#withView((view) => view.start({ kind: c.kind, target: c.target, video }));
+  }
+
+  /** @param {(view: import('../view/call/index.js').CallView) => unknown} use */
+  #withView(use) {
+    const { page } = this;
+    const loading = parts.call().then(({ CallView }) => {
+      if (!this.#isStopped) use((this.view ??= new CallView(page, () => player(page.ui).stop())));
+    });
+    page.ui.attempt(loading);
+  }
+
+  /** @param {() => void} redraw draws the list and the thread again */
+  draw(redraw) {
+    const { ui, store } = this.page;
+    for (const id of ['call-voice', 'call-video']) ui.byId(id, HTMLElement).hidden = !this.canCall;
+    this.view?.draw();
+
+    const now = store.now();
+    const rings = (/** @type {Message | null} */ m) => m?.call && recordOf(m, now)?.outcome === 'ringing';
+    const lasts = [...store.conversations.values()].map(({ last }) => last);
+    const ringing = [...(store.threads.get(store.open)?.items ?? []), ...lasts].filter(rings);
+    // The element may have been hidden when the record arrived, or its token may have lacked calls.
+    for (const record of ringing) this.notice(/** @type {any} */ (record));
+
+    this.#cancelAlarm();
+    if (ringing.length > 0 && !this.#isStopped) this.#cancelAlarm = setAlarm(store, now + REDRAW, redraw);
+  }
+
+  /** Ends the call, and releases the devices. */
+  stop() {
+    this.#isStopped = true;
+    this.#cancelAlarm();
+    this.view?.stop();
+  }
+}

@@ -1,0 +1,15 @@
+/**
+ * The *layers* of a chat are what a back button closes: its dialogs, and in a narrow chat the conversation.
+ */
+
+/**
+ * The open layers, the topmost last.
+ * @param {import('../view/ui.js').Ui} ui
+ * @param {import('../page.js').Page | null} page null: there is no chat yet
+ * @returns {{close(): unknown}[]}
+ */
+export function layersOf(ui, page) {
+  const dialogs = ui.dialogs.filter((dialog) => !dialog.blocking);
+  const coversList = page && !page.only && ui.narrow && page.root.dataset.screen === 'thread';
+  return coversList ? [page, ...dialogs] : dialogs;
+}

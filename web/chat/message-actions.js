@@ -1,0 +1,175 @@
+/**
+ * What users can do with a message. Opens the dialogs and calls the services. An *item* is a message as the chat shows
+ * it.
+ */
+
+import { code } from '../base/errors.js';
+import { forward } from './forward.js';
+import { isHidden } from '../model/blocked.js';
+import { describe } from '../model/content.js';
+import { keyOf } from '../model/conversation.js';
+import { objectOf } from '../model/fields.js';
+import { findMentions, mentionedUsers } from '../model/mentions.js';
+import { canWrite } from '../model/permission.js';
+import { audienceOf, referenceTo, textOf } from '../model/replies.js';
+import { messageEntries } from './moderation.js';
+import { parts } from '../parts.js';
+import { sameEmoji } from '../../sdk/js/api/amendments.js';
+import { confirm } from '../view/dialogs.js';
+import { mentionable } from '../view/formatted.js';
+import { pictureSource } from '../view/media.js';
+import { player } from '../view/media/player.js';
+import { previewIn } from '../view/preview.js';
+
+/** @typedef {import('../model/types.js').Item} Item */
+
+/** @param {import('../page.js').Page} page @returns {import('../view/message.js').MessageActions} */
+export function messageActions(page) {
+  const { ui, client, store, chat, uploads, actions, unconfirmed } = page;
+  const { t, toast, explain } = ui;
+  const previewOf = (/** @type {Item} */ item) => previewIn(ui, item, store.people);
+
+  /** What the user can do with the pin of a message; '': nothing. */
+  const pinning = (/** @type {Item} */ item) => {
+    const group = store.people.group(keyOf(item.kind, item.target))?.hosted;
+    if (!group?.can.edit || item.to_users?.length) return '';
+    return group.pins.some(({ id }) => id === item.id) ? 'unpin' : 'pin';
+  };
+
+  /**
+   * The texts of refused edits, by message id, for messages that went to only some members (`to_users`). Such a text
+   * must not become a draft, which would go to all members.
+   * @type {Map<string, {content: string}>}
+   */
+  const refusedEdits = new Map();
+
+  /** Puts a message into the text field for editing. `send` runs when the user confirms the edit. @param {Item} item */
+  function edit(item) {
+    const typed = { ...item, content: refusedEdits.get(item.id) ?? item.content };
+    const text = textOf(typed) ?? '';
+    const mentioned = mentionedUsers(typed.content);
+    const mentionsOf = (/** @type {unknown} */ content) => String([...mentionedUsers(content)].sort());
+
+    page.composer?.about({
+      title: t('edit.title'),
+      preview: previewOf(item),
+      fields: { ...objectOf(item.content), mentionedInfo: undefined },
+      text,
+      mentions: findMentions(text, mentionable(ui, mentioned, store.people)),
+      alerts: mentioned.filter((id) => id === describe(item).quote?.from),
+      options: audienceOf(item, store.people.me.id),
+      send(content) {
+        refusedEdits.delete(item.id);
+        if (content.content === textOf(item) && mentionsOf(content) === mentionsOf(item.content)) return;
+        unconfirmed.addChange(item, 'edit', client.edit(item, content)).catch((e) => {
+          toast(explain(e));
+          chat.permissions.refused(keyOf(item.kind, item.target), e);
+          keepEdit(item, content);
+        });
+      },
+    });
+  }
+
+  /** Gives the text of a refused edit back to the user. @param {Item} item @param {{content: string}} content */
+  function keepEdit(item, content) {
+    const c = actions.conversation(keyOf(item.kind, item.target));
+    if (item.to_users?.length) {
+      refusedEdits.set(item.id, content);
+      if (store.open === c.key && !page.composer?.isEditing) edit(item);
+    } else if (store.open === c.key) page.composer?.insert(content.content);
+    else page.memory.setDraft(c.key, [c.draft, content.content].filter(Boolean).join('\n'));
+  }
+
+  /** @param {Item} item */
+  function reply(item) {
+    page.composer?.about({
+      title: t(item.to_users?.length ? 'reply.directed' : 'reply.title', {
+        name: store.people.name(item.from, keyOf(item.kind, item.target)),
+      }),
+      preview: previewOf(item),
+      fields: referenceTo(item),
+      options: audienceOf(item, store.people.me.id),
+      alerts: store.people.showsMembers(item) && !item.mine ? [item.from] : [],
+    });
+  }
+
+  /** Adds the user's reaction, or removes it. @param {Item} item @param {string} emoji */
+  function react(item, emoji) {
+    const isOn = item.reactions?.some(
+      (reaction) => sameEmoji(reaction.emoji, emoji) && reaction.users.includes(store.people.me.id),
+    );
+    unconfirmed.addChange(item, 'react', client.react(item, emoji, !isOn)).catch((e) => {
+      toast(code(e) === 'full' ? t('reactions.full') : explain(e));
+      chat.permissions.refused(keyOf(item.kind, item.target), e);
+    });
+  }
+
+  return {
+    canWrite() {
+      const c = store.conversations.get(store.open);
+      return c !== undefined && canWrite(store, c);
+    },
+    canChange: (item) => store.rights.mayChange(item, store.now()),
+    canCall: () => page.calling.canCall,
+    call: (video) => page.calling.start(video),
+    rights: () => store.rights,
+    moderation: (item) => messageEntries(page, item),
+    isInGroup: (item) => store.people.showsMembers(item),
+    canForward: () => !page.only && ui.has('forward'),
+    hasCards: () => page.hasContacts,
+    card: (item) => actions.card(item.from, keyOf(item.kind, item.target)),
+    befriend: (item) => actions.befriend(item.target),
+    pinning,
+    pin: (item) => page.contacts?.pin(item, pinning(item) === 'pin'),
+    reactors: (item) => actions.reactors(item),
+    recall: (item) => ui.attempt(unconfirmed.recall(item)),
+    waiting: (item) => unconfirmed.changeOf(item),
+    retry: (item) => uploads.retry(item),
+    drop: (item) => uploads.drop(item),
+    readers: (item) => actions.readers(item),
+    again(text) {
+      page.composer?.insert(text);
+      page.composer?.focus();
+    },
+    reply,
+    edit,
+    react,
+    async remove(item) {
+      if (!(await confirm(ui, t('message.delete.confirm'), t('message.delete')))) return;
+      ui.attempt(unconfirmed.addChange(item, 'remove', client.deleteForMe(item)));
+    },
+    forward: (item) =>
+      actions.withDialogs(({ forwardTo }) =>
+        forwardTo(
+          ui,
+          actions.receivers,
+          { text: previewOf(item), isDirected: Boolean(item.to_users?.length) },
+          (keys) => void forward(page, item, keys),
+        ),
+      ),
+    jump: (id) => page.show(id, t('quote.gone')),
+    view: (item) => openViewer(page, item),
+  };
+}
+
+/**
+ * Shows a photo or a video in full size, among the others of its conversation.
+ * @param {import('../page.js').Page} page
+ * @param {Item} chosen
+ */
+function openViewer(page, chosen) {
+  const { ui, store } = page;
+  const viewable = store.thread(keyOf(chosen.kind, chosen.target)).items.flatMap((item) => {
+    const what = describe(item);
+    const hasMedia =
+      (what.as === 'image' && (what.url || pictureSource(what.data))) || (what.as === 'video' && what.url);
+    if (!hasMedia || isHidden(item, store.people) || ui.links.isGone(what.url)) return [];
+    return [{ item, what }];
+  });
+  const index = viewable.findIndex(({ item }) => (item.id ? item.id === chosen.id : item === chosen));
+
+  player(ui).stop();
+  if (index < 0) return;
+  const media = viewable.map(({ item, what }) => ({ ...what, id: item.id }));
+  page.whenLoaded(parts.pictures(), ({ Viewer }) => new Viewer(ui, media, index));
+}

@@ -1,0 +1,96 @@
+/**
+ * The entries of the menus with which users report a message or a person, and moderators act. Their dialogs are loaded
+ * on first use.
+ */
+
+import { isNotice } from '../model/content.js';
+import { keyOf, KIND } from '../model/conversation.js';
+import { parts } from '../parts.js';
+
+/** @typedef {import('../page.js').Page} Page */
+/** @typedef {import('../view/menu.js').Action} Action */
+/** @typedef {Awaited<ReturnType<typeof parts.moderation>>} Dialogs */
+
+/**
+ * @param {Page} page
+ * @param {string} key of the label
+ * @param {Action['icon']} icon
+ * @param {(dialogs: Dialogs) => unknown} open
+ * @returns {Action}
+ */
+function entry(page, key, icon, open) {
+  return { label: page.ui.t(key), icon, run: () => page.whenLoaded(parts.moderation(), open) };
+}
+
+/** @typedef {import('../view/moderation.js').Offender} Offender */
+
+/** Mute and Ban, if the user may impose them. @param {Page} page @param {Offender} offender @returns {Action[]} */
+export function penaltyEntries(page, offender) {
+  const { rights, people } = page.store;
+  const { place, user, item } = offender;
+  const group = people.group(keyOf(place.kind, place.target))?.hosted;
+  if (user === people.me.id || !rights.moderates(place, group, user)) return [];
+
+  const prefix = item ? 'moderate' : 'moderate.person';
+  return [
+    entry(page, `${prefix}.mute`, 'silent', (dialogs) => dialogs.penalise(page, offender, 'mute')),
+    entry(page, `${prefix}.ban`, 'block', (dialogs) => dialogs.penalise(page, offender, 'ban')),
+  ];
+}
+
+/**
+ * For the menu of a message that the server has stored.
+ * @param {Page} page
+ * @param {import('../model/types.js').Item} item
+ * @returns {Action[]}
+ */
+export function messageEntries(page, item) {
+  const { rights, people } = page.store;
+  const group = people.group(keyOf(item.kind, item.target))?.hosted;
+  const isFromServer = item.kind === KIND.system || (item.origin === 'server' && isNotice(item));
+  if (isFromServer) return [];
+
+  const penalties = penaltyEntries(page, { place: item, user: item.from, item });
+  if (item.recalled) return penalties;
+
+  /** @type {Action} */
+  const unblock = { label: page.ui.t('thread.unblock'), icon: 'eye', run: () => page.actions.block(item.from, false) };
+  const hasReactions = Boolean(item.reactions?.length) && rights.moderates(item, group);
+  const deletion = entry(page, 'moderate.delete', 'trash', (dialogs) => dialogs.remove(page, item));
+  const entries = [
+    people.hidesSender(item) && rights.mayBlock && unblock,
+    !item.mine && rights.mayReport && entry(page, 'report', 'flag', (dialogs) => dialogs.report(page, item)),
+    hasReactions && entry(page, 'moderate.reactions', 'smile', (dialogs) => dialogs.removeReactions(page, item)),
+    ...penalties,
+    // A user who may penalise the sender may also delete the message, unless it is `locked`.
+    penalties.length > 0 && !item.locked && { ...deletion, danger: true },
+  ];
+  return entries.filter((action) => action !== false);
+}
+
+/**
+ * Report, for a card and for the menu of a chat with one person.
+ * @param {Page} page
+ * @param {string} user
+ * @returns {Action[]}
+ */
+export function personEntries(page, user) {
+  const { rights, people } = page.store;
+  if (!rights.mayReport || user === people.me.id) return [];
+  return [entry(page, 'report', 'flag', (dialogs) => dialogs.reportUser(page, user))];
+}
+
+/**
+ * For the menu of a conversation.
+ * @param {Page} page
+ * @param {import('../model/types.js').Conversation} c
+ * @returns {Action[]}
+ */
+export function conversationEntries(page, c) {
+  const { rights, people } = page.store;
+  if (!rights.moderates(c, people.group(c.key)?.hosted)) return [];
+
+  const penalties = entry(page, 'penalties', 'block', (dialogs) => dialogs.showPenalties(page, c));
+  if (c.kind !== KIND.room) return [penalties];
+  return [entry(page, 'slow.set', 'clock', (dialogs) => dialogs.setSlowMode(page, c)), penalties];
+}

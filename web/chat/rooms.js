@@ -1,0 +1,83 @@
+/**
+ * Tells the user why a chatroom has ended, and enters it again after a ban. `target` is the id of a chatroom.
+ * `page.only` is the key of the one conversation to which an embedded chat is limited, or ''.
+ */
+
+import { keyOf, KIND, parseKey } from '../model/conversation.js';
+
+/** @typedef {import('../page.js').Page} Page */
+
+/** @param {Page} page @param {string} target */
+const nameOf = ({ store }, target) => store.people.peer({ kind: KIND.room, target }).name;
+
+/**
+ * Why the user is outside a chatroom, and until when, if that is known.
+ *
+ * @param {Page} page
+ * @param {string} target
+ * @param {string} cause the `code` of `Rights.whyOutside`
+ */
+export function explainOutside(page, target, cause) {
+  const { ui, store, rooms } = page;
+  const why = store.rights.whyOutside(target, cause);
+  if (!why) return undefined;
+
+  const end = cause === 'banned' ? rooms.bans.endOf(target) : undefined;
+  return { text: ui.withEnd(ui.t(why.key, { name: nameOf(page, target) }), 'thread.until', end), isFinal: why.isFinal };
+}
+
+/** @param {Page} page @param {string} target @param {string} reason */
+function ended(page, target, reason) {
+  const { ui } = page;
+  ui.toast(explainOutside(page, target, reason)?.text ?? ui.t('room.ended', { name: nameOf(page, target) }));
+  if (page.only === keyOf(KIND.room, target)) page.host.roomEnded?.(reason);
+  else if (!page.store.open) page.close();
+}
+
+/**
+ * In a list, the chatroom returns without replacing the open conversation.
+ * @param {Page} page
+ * @param {string} target
+ */
+async function enterAgain(page, target) {
+  const { ui } = page;
+  if (page.only === keyOf(KIND.room, target)) page.host.roomAdmits?.();
+  else if (!page.only) await page.rooms.join(target, { create: false });
+  ui.toast(ui.t('room.unbanned', { name: nameOf(page, target) }));
+}
+
+/** @param {Page} page */
+export function followRooms(page) {
+  const { rooms } = page;
+  const detailOf = (/** @type {Event} */ e) => /** @type {CustomEvent} */ (e).detail;
+  rooms.addEventListener('ending', () => page.memory.keepUnsent());
+  rooms.addEventListener('end', (e) => ended(page, detailOf(e).target, detailOf(e).reason));
+  rooms.bans.addEventListener('changed', (e) => ended(page, detailOf(e), 'banned'));
+  // The user has not asked for this attempt, so its failure needs no notice.
+  rooms.bans.addEventListener('lifted', (e) => enterAgain(page, detailOf(e)).catch(() => {}));
+}
+
+/**
+ * Leaves the chatroom that was the only conversation. Only members can write there, so the messages that wait for it
+ * are sent first.
+ *
+ * @param {Page} page
+ * @param {string} key
+ */
+export function leaveWhenSent(page, key) {
+  const { store, memory, rooms, ui } = page;
+
+  function check() {
+    const isWanted = key === page.only;
+    const isSending = store.threads.get(key)?.items.some(({ state }) => state === 'sending');
+    if (isSending && !isWanted) return;
+
+    store.removeEventListener('change', check);
+    if (isWanted) return;
+    memory.keepUnsent(key);
+    rooms.leave(parseKey(key).target).catch(() => {});
+  }
+
+  store.addEventListener('change', check, { signal: ui.signal });
+  check();
+}

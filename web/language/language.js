@@ -1,0 +1,171 @@
+/**
+ * The texts of one chat: those of its language, and the site's own ones over them. A closed floating button loads this
+ * module.
+ */
+
+import { chooseLanguage } from './locale.js';
+import { problemsOf, usableTexts } from './own-texts.js';
+import { files } from '../texts/index.js';
+import { fillIn, formOf, hasRightToLeft } from './wording.js';
+
+/** @typedef {import('../texts/index.js').Table} Table */
+/** @typedef {import('../texts/index.js').Text} Text */
+/** @typedef {import('./wording.js').Params} Params */
+
+/**
+ * Returns the text for a key. `list` joins names as the language does: `Ann, Bo and Cy`.
+ *
+ * @typedef {((key: string, params?: Params) => string) & {list(names: string[]): string}} Translate
+ */
+
+/** What the chat can say if the file of its language does not arrive. @type {Table} */
+const BUILT_IN = {
+  retry: 'Try again',
+  'shell.chat': 'Chat',
+  'shell.close': 'Close the chat',
+  'shell.load_failed': 'Could not load the chat.',
+  'shell.retry': 'Try again',
+};
+
+/** These texts become the name of a group or a friend request. They are stored, so they get no direction marks. */
+const STORED = /^names\.|^friend\.greeting$/u;
+
+/** Emits `change`. */
+export class Texts extends EventTarget {
+  /** Grows with each `change`. A view that skips equal drawings compares it. */
+  revision = 0;
+
+  /** @type {import('./locale.js').Choice} */
+  #choice = { language: 'en', locale: 'en', direction: 'ltr' };
+  #table = BUILT_IN;
+  /** @type {Map<string, Text>} */
+  #own = new Map();
+  /** The language, the locale and the site's texts of the last `change`, as JSON. */
+  #applied = '';
+  /** @type {ReturnType<typeof rulesOf> | undefined} */
+  #rules;
+  /** The newest call of `use`. @type {Promise<void> | undefined} */
+  #newest;
+  /** @type {Set<string>} */
+  #warned = new Set();
+  #warn;
+
+  /** @param {{warn?: (problem: string) => void}} [options] `warn` gets each problem of the site's texts once */
+  constructor({ warn = () => {} } = {}) {
+    super();
+    this.#warn = warn;
+  }
+
+  /**
+   * Loads the language for a list of tags, and lays the site's texts over it. If calls overlap, all end as the newest
+   * one does.
+   *
+   * @param {readonly string[]} tags
+   * @param {unknown} [own]
+   * @returns {Promise<void>} rejects if the file cannot be loaded. The texts then stay as they are
+   */
+  use(tags, own) {
+    const choice = chooseLanguage(tags, globalThis.navigator?.languages);
+    /** @type {Promise<void>} */
+    const call = files[choice.language]().then(
+      (file) => (call === this.#newest ? this.#apply(choice, file.default, own) : this.#newest),
+      (e) => (call === this.#newest ? Promise.reject(e) : this.#newest),
+    );
+    this.#newest = call;
+    return call;
+  }
+
+  /** @param {import('./locale.js').Choice} choice @param {Table} table @param {unknown} own */
+  #apply(choice, table, own) {
+    for (const problem of problemsOf(own, table)) {
+      if (!this.#warned.has(problem)) this.#warn(problem);
+      this.#warned.add(problem);
+    }
+
+    // Frameworks set an equal table with each rendering.
+    const usable = usableTexts(own, table);
+    const applied = JSON.stringify([choice, usable]);
+    if (applied === this.#applied) return;
+
+    this.#applied = applied;
+    this.#choice = choice;
+    this.#table = table;
+    this.#own = new Map(usable);
+    this.#rules = rulesOf(choice, this.#own);
+    this.revision++;
+    this.dispatchEvent(new Event('change'));
+  }
+
+  get isLoaded() {
+    return this.revision > 0;
+  }
+
+  /** The name of the file that is in use. */
+  get language() {
+    return this.#choice.language;
+  }
+
+  /** The full tag, for `Intl` and the attribute `lang`. */
+  get locale() {
+    return this.#choice.locale;
+  }
+
+  /**
+   * A language without a file falls back to English, which runs from left to right. The wanted language's direction
+   * then applies only if the site supplies texts.
+   */
+  get direction() {
+    return this.language === 'en' && this.#own.size === 0 ? 'ltr' : this.#choice.direction;
+  }
+
+  /** @param {string} key */
+  has(key) {
+    return Object.hasOwn(this.#table, key);
+  }
+
+  /** Until a language is loaded, most texts are empty. After that, an unknown key is its own text. @type {Translate} */
+  t = Object.assign((/** @type {string} */ key, params = {}) => this.#text(key, params), {
+    list: (/** @type {string[]} */ names) => this.#rules?.lists.format(names) ?? '',
+  });
+
+  /** Explains an error. */
+  errorText = (/** @type {string} */ code, detail = '') =>
+    this.has(`error.${code}`) ? this.t(`error.${code}`) : this.t('error.unknown', { code: detail || code });
+
+  /** @param {string} key @param {Params} params */
+  #text(key, params) {
+    const rules = this.#rules;
+    if (!rules) return this.has(key) ? String(BUILT_IN[key]) : '';
+    if (!this.has(key)) return key;
+
+    const own = this.#own.get(key);
+    const form = formOf(own ?? this.#table[key], params, own === undefined ? rules.filePlurals : rules.ownPlurals);
+    const values = Object.entries(params).map(([name, value]) => {
+      if (typeof value === 'number') return [name, rules.numbers.format(value)];
+      return [name, STORED.test(key) ? value : this.#isolated(value)];
+    });
+    return fillIn(this.language, form, Object.fromEntries(values));
+  }
+
+  /** Gives a parameter a direction of its own where it could reorder the sentence around it. @param {string} value */
+  #isolated(value) {
+    return value && (this.direction === 'rtl' || hasRightToLeft(value)) ? `\u2068${value}\u2069` : value;
+  }
+}
+
+/**
+ * The rules for plurals, lists and numbers. If the wanted language has no file, the English texts keep English plurals,
+ * while the site's own texts follow the wanted locale.
+ *
+ * @param {import('./locale.js').Choice} choice
+ * @param {Map<string, Text>} own
+ */
+function rulesOf({ language, locale }, own) {
+  const fileLocale = language === 'en' && !/^en\b/u.test(locale) ? 'en' : locale;
+  return {
+    filePlurals: new Intl.PluralRules(fileLocale),
+    ownPlurals: new Intl.PluralRules(locale),
+    lists: new Intl.ListFormat(own.size > 0 ? locale : fileLocale),
+    numbers: new Intl.NumberFormat(locale),
+  };
+}
