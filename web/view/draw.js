@@ -1,0 +1,71 @@
+/**
+ * The one way to draw.
+ *
+ * A view has two functions. The first reads the state, and returns *values*: plain data with all that the view shows.
+ * The second makes elements from these values, and reads no state. It runs only if the values or the language differ
+ * from those of its last run, so no view has to list what it depends on.
+ */
+
+/** @typedef {import('./ui.js').Ui} Ui */
+
+/**
+ * A deep copy. The store changes its objects in place, so values are compared with a copy. Strings are shared, which
+ * makes a long one cheap to compare.
+ *
+ * @type {(value: any) => unknown}
+ */
+function copy(value) {
+  if (typeof value !== 'object' || value === null) return value;
+  if (Array.isArray(value)) return value.map(copy);
+  return Object.fromEntries(Object.entries(value).map(([name, one]) => [name, copy(one)]));
+}
+
+/** @type {(a: any, b: any) => boolean} */
+function isEqual(a, b) {
+  if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return Object.is(a, b);
+  const names = Object.keys(a);
+  return names.length === Object.keys(b).length && names.every((name) => name in b && isEqual(a[name], b[name]));
+}
+
+/**
+ * Returns a function that calls `draw` only with new values, and returns the latest result.
+ *
+ * @template Values, Result
+ * @param {Ui} ui
+ * @param {(values: Values) => Result} draw
+ * @returns {(values: Values) => Result}
+ */
+export function drawer(ui, draw) {
+  /** @type {{values: unknown, language: number, result: Result} | undefined} */
+  let last;
+  return (values) => {
+    const language = ui.texts.revision;
+    if (last?.language !== language || !isEqual(values, last.values)) {
+      last = { values: copy(values), language, result: draw(values) };
+    }
+    return last.result;
+  };
+}
+
+/**
+ * Returns a function from the values of a list's rows to their elements. Each key has its own drawer, until a list
+ * lacks that key.
+ *
+ * @template {{key: string}} Values
+ * @template Result
+ * @param {() => (values: Values) => Result} newDrawer
+ * @returns {(rows: Values[]) => Result[]}
+ */
+export function rowDrawer(newDrawer) {
+  /** @type {Map<string, (values: Values) => Result>} */
+  let drawers = new Map();
+  return (rows) => {
+    const earlier = drawers;
+    drawers = new Map();
+    return rows.map((values) => {
+      const draw = earlier.get(values.key) ?? newDrawer();
+      drawers.set(values.key, draw);
+      return draw(values);
+    });
+  };
+}
