@@ -6,11 +6,13 @@ import { distinctId } from '../format.js';
 import { KIND } from '../model/conversation.js';
 import { confirm, dialog } from './dialogs.js';
 import { fill, h, icon, iconButton, isComposing } from './dom.js';
+import { drawer } from './draw.js';
 import { totalText } from './header.js';
 import { fullName } from './thread/subject.js';
 
 /** @typedef {import('./ui.js').Ui} Ui */
 /** @typedef {import('../model/types.js').Group} Group */
+/** @typedef {ReturnType<GroupInfo['values']>} Values */
 
 /**
  * @typedef {object} GroupActions The promises reject if the server refuses the change.
@@ -30,8 +32,7 @@ import { fullName } from './thread/subject.js';
 export class GroupInfo {
   #body = h('div', { class: 'info' });
   #error = h('p', { class: 'error', role: 'alert' });
-  /** What the dialog shows, as JSON. */
-  #shown = '';
+  #draw;
 
   /**
    * Opens the dialog. It closes when the user leaves the conversation, or is removed from it.
@@ -48,8 +49,7 @@ export class GroupInfo {
     this.conversation = conversation;
     this.actions = actions;
     this.isRoom = conversation.kind === KIND.room;
-    /** Whether it is a discussion that the user can change. */
-    this.isDiscussion = conversation.kind === KIND.discussion && store.rights.mayWrite(conversation);
+    this.#draw = drawer(ui, (/** @type {Values} */ values) => this.#fill(values));
     this.dialog = dialog(ui, 'info-dialog', t(this.isRoom ? 'room.info' : 'group.info'), this.#error, this.#body);
     const draw = () => (store.conversations.has(conversation.key) && !store.people.isFormer(conversation) ? this.#update() : this.dialog.close());
     const update = () => ui.clicks.after(draw);
@@ -59,14 +59,15 @@ export class GroupInfo {
     this.#attempt(actions.load());
   }
 
-  /** Shows the error if the action fails. @param {Promise<unknown>} action */
+  /** Shows the error if the action fails. @param {Promise<unknown>} action @returns {Promise<boolean>} whether it has succeeded */
   async #attempt(action) {
     fill(this.#error);
     try {
       await action;
+      return true;
     } catch (e) {
       fill(this.#error, this.ui.explain(e));
-      this.#update(true); // a switch returns to its previous position
+      return false;
     }
   }
 
@@ -76,40 +77,66 @@ export class GroupInfo {
     action();
   }
 
-  /** @param {boolean} [always] also if nothing has changed */
-  #update(always = false) {
+  #update() {
+    const group = this.store.people.group(this.conversation.key);
+    const isRenaming = this.#body.querySelector('.rename') !== null;
+    if (group && !isRenaming) this.#draw(this.values(group));
+  }
+
+  /** @param {Group} group */
+  values(group) {
+    const { ui, conversation, actions } = this;
+    const { people, rights } = this.store;
+    const { users, total, more, admin, open } = group;
+    const isAdmin = admin === people.me.id;
+    const canChange = conversation.kind === KIND.discussion && rights.mayWrite(conversation);
+    const members = users.toSorted((a, b) => Number(b === admin) - Number(a === admin)).map((id) => ({
+      person: people.person(id),
+      isMe: id === people.me.id,
+      isAdmin: id === admin,
+      isButton: Boolean(actions.card ?? actions.write) || ui.site.hasPersonButtons,
+      canRemove: canChange && isAdmin,
+      penalties: actions.penalties(id).map(({ label }) => label),
+    }));
+    return {
+      peer: people.peer(conversation),
+      count: total ? totalText(ui, conversation.kind, group) : '',
+      dnd: conversation.dnd,
+      pinned: conversation.pinned,
+      hasOptions: ui.has('options'),
+      canAdd: canChange && rights.mayDiscuss && (isAdmin || open),
+      canChange, isAdmin, open, members, total, more,
+    };
+  }
+
+  /** @param {Values} values */
+  #fill(values) {
     const { t } = this.ui;
-    const { store, conversation: { key, dnd, pinned } } = this;
-    const group = store.people.group(key);
-    if (!group || this.#body.querySelector('.rename')) return; // the user is changing the name
-    const shown = JSON.stringify([group, dnd, pinned, group.users.map((id) => store.people.person(id))]);
-    if (shown === this.#shown && !always) return;
-    this.#shown = shown;
     const focus = this.ui.focused?.getAttribute('data-focus');
-    fill(this.#body, this.#head(group), this.#settings(group), this.#members(group), this.isDiscussion && this.ui.has('options') && h('button', {
+    fill(this.#body, this.#head(values), this.#settings(values), this.#members(values), values.canChange && values.hasOptions && h('button', {
       type: 'button', class: 'leave', 'data-focus': 'leave', onclick: () => this.#closeAnd(this.actions.leave),
     }, icon('logout'), t('group.leave')));
     const next = focus && this.#body.querySelector(`[data-focus="${CSS.escape(focus)}"]`);
     if (next instanceof HTMLElement) next.focus({ preventScroll: true });
   }
 
-  /** @param {Group} group */
-  #head(group) {
+  /** @param {Values} values */
+  #head({ peer, canChange, count }) {
     const { t, avatar } = this.ui;
-    const peer = this.store.people.peer(this.conversation);
     const title = h('div', { class: 'info-name' }, h('h3', {}, fullName(peer)),
-      this.isDiscussion && iconButton('compose', t('group.rename'), () => this.#rename(title, peer.name), { 'data-focus': 'rename' }));
+      canChange && iconButton('compose', t('group.rename'), () => this.#rename(title, peer.name), { 'data-focus': 'rename' }));
     return h('div', { class: 'info-head' }, avatar(peer, { size: 'large' }), title,
-      h('p', { class: 'hint' }, group.total ? totalText(this.ui, this.conversation.kind, group) : ''));
+      h('p', { class: 'hint' }, count));
   }
 
   /** Replaces the name with a form. @param {HTMLElement} title @param {string} name */
   #rename(title, name) {
     const { t } = this.ui;
     const input = h('input', { type: 'text', value: name, maxlength: 60, 'aria-label': t('group.name') });
+    const heading = [...title.children];
     const end = () => {
-      fill(title);
-      this.#update(true);
+      fill(title, heading);
+      this.#update();
       /** @type {HTMLElement | null} */ (this.#body.querySelector('[data-focus="rename"]'))?.focus();
     };
     fill(title, h('form', {
@@ -129,59 +156,57 @@ export class GroupInfo {
     input.select();
   }
 
-  /** @param {Group} group */
-  #settings({ admin, open }) {
+  /** @param {Values} values */
+  #settings({ hasOptions, isAdmin, open, dnd, pinned }) {
     const { t } = this.ui;
-    if (this.isRoom || !this.ui.has('options')) return null;
+    if (this.isRoom || !hasOptions) return null;
     /** @param {string} name @param {string} label @param {boolean} on @param {(on: boolean) => Promise<unknown>} set */
     const toggle = (name, label, on, set) => h('label', { class: 'switch' }, h('span', {}, label), h('input', {
       type: 'checkbox', role: 'switch', checked: on, 'data-focus': name,
-      onchange: (/** @type {Event} */ e) => this.#attempt(set(/** @type {HTMLInputElement} */ (e.target).checked)),
+      onchange: async (/** @type {{target: HTMLInputElement}} */ { target }) => {
+        if (!(await this.#attempt(set(target.checked)))) target.checked = on;
+      },
     }));
-    const { actions, conversation: { dnd, pinned } } = this;
+    const { actions } = this;
     return h('div', { class: 'switches' },
       toggle('dnd', t('setting.mute'), dnd, (on) => actions.setSettings({ dnd: on })),
       toggle('pinned', t('setting.pin'), pinned, (on) => actions.setSettings({ pinned: on })),
-      admin === this.store.people.me.id && toggle('open', t('group.open'), open, (on) => actions.setOpen(on)));
+      isAdmin && toggle('open', t('group.open'), open, (on) => actions.setOpen(on)));
   }
 
-  /** @param {Group} group */
-  #members({ users, total, more, admin, open }) {
+  /** @param {Values} values */
+  #members({ members, total, more, canAdd }) {
     const { t } = this.ui;
-    const { rights } = this.store;
-    const isAdmin = admin === this.store.people.me.id;
-    const sorted = [...users].sort((a, b) => Number(b === admin) - Number(a === admin));
     return h('section', {},
       h('h3', {}, t('group.members')),
-      this.isDiscussion && rights.mayDiscuss && (isAdmin || open) && h('button', { type: 'button', class: 'start', 'data-focus': 'add', onclick: this.actions.add }, icon('invite'), t('group.add')),
-      this.isRoom && users.length > 0 && users.length < total && h('p', { class: 'hint' }, t('room.newest', { n: users.length })),
-      h('ul', { class: 'people' }, ...sorted.map((id) => this.#member(id, admin))),
+      canAdd && h('button', { type: 'button', class: 'start', 'data-focus': 'add', onclick: this.actions.add }, icon('invite'), t('group.add')),
+      this.isRoom && members.length > 0 && members.length < total && h('p', { class: 'hint' }, t('room.newest', { n: members.length })),
+      h('ul', { class: 'people' }, members.map((member) => this.#member(member))),
       more && h('button', { type: 'button', class: 'link', 'data-focus': 'more', onclick: () => this.#attempt(this.actions.load({ next: true })) }, t('more')));
   }
 
-  /** @param {string} id @param {string} admin */
-  #member(id, admin) {
+  /** @param {Values['members'][number]} member */
+  #member({ person, isMe, isAdmin, isButton, canRemove, penalties }) {
     const { t, avatar } = this.ui;
-    const { people } = this.store;
-    const person = people.person(id);
-    const isMe = id === people.me.id;
+    const { id } = person;
     const content = [
       avatar(person),
       h('span', { class: 'person-text' },
         h('span', { class: 'person-name' }, person.name, isMe && ` (${t('you')})`),
         h('span', { class: 'person-id' }, distinctId(person))),
-      id === admin && h('span', { class: 'tag' }, t('group.admin')),
+      isAdmin && h('span', { class: 'tag' }, t('group.admin')),
     ];
     const { write, card } = this.actions;
     const open = card ? () => card(id) : write && (() => this.#closeAnd(() => write(id)));
     const onclick = () => this.actions.person(id, open ?? undefined);
+    const penalise = (/** @type {string} */ label) => this.actions.penalties(id).find((entry) => entry.label === label)?.run();
     if (isMe) return h('li', { class: 'member' }, h('span', { class: 'person' }, content));
     return h('li', { class: 'member' },
-      open || this.ui.site.hasPersonButtons ? h('button', { type: 'button', class: 'person', 'data-focus': `user ${id}`, onclick }, content)
+      isButton ? h('button', { type: 'button', class: 'person', 'data-focus': `user ${id}`, onclick }, content)
         : h('span', { class: 'person', onclick }, content),
-      this.actions.penalties(id).map(({ label, run }) =>
-        h('button', { type: 'button', class: 'link', 'aria-label': `${label} ${person.name}`, 'data-focus': `${label} ${id}`, onclick: run }, label)),
-      this.isDiscussion && admin === people.me.id && iconButton('close', t('group.remove', { name: person.name }), async () => {
+      penalties.map((label) =>
+        h('button', { type: 'button', class: 'link', 'aria-label': `${label} ${person.name}`, 'data-focus': `${label} ${id}`, onclick: () => penalise(label) }, label)),
+      canRemove && iconButton('close', t('group.remove', { name: person.name }), async () => {
         if (await confirm(this.ui, t('group.remove.confirm', { name: person.name }), t('group.remove.yes'))) this.#attempt(this.actions.remove(id));
       }));
   }

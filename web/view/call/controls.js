@@ -4,6 +4,7 @@
 
 import { code } from '../../base/errors.js';
 import { h, setText, svg } from '../dom.js';
+import { drawer } from '../draw.js';
 import { drawings } from '../icons.js';
 
 /** @typedef {import('./index.js').Call} Call */
@@ -113,9 +114,15 @@ export class ControlButton {
   #disc = h('span', { class: 'call-disc' });
   #caption = h('span', { class: 'call-caption' });
   #control;
+  #drawSymbol;
 
-  /** @param {Control} control @param {Handlers['report']} report */
-  constructor(control, report) {
+  /** @param {import('../ui.js').Ui} ui @param {Control} control @param {Handlers['report']} report */
+  constructor(ui, control, report) {
+    this.ui = ui;
+    this.#drawSymbol = drawer(ui, (/** @type {Control['symbol']} */ symbol) => {
+      const paths = SYMBOLS[symbol].map((d) => svg('path', { d }));
+      this.#disc.replaceChildren(svg('svg', { viewBox: '0 0 24 24', class: 'icon', 'aria-hidden': 'true' }, ...paths));
+    });
     this.#control = control;
     const onclick = () => {
       const { run, opensCamera = false } = this.#control;
@@ -125,15 +132,13 @@ export class ControlButton {
     this.element = h('button', props, this.#disc, this.#caption);
   }
 
-  /** @param {Control} control @param {import('../../language/language.js').Translate} t */
-  draw(control, t) {
+  /** @param {Control} control */
+  draw(control) {
+    const { t } = this.ui;
     const { label, symbol, isShown, isPressed } = control;
-    if (symbol !== this.#control.symbol || !this.#disc.firstChild) {
-      const paths = SYMBOLS[symbol].map((d) => svg('path', { d }));
-      this.#disc.replaceChildren(svg('svg', { viewBox: '0 0 24 24', class: 'icon', 'aria-hidden': 'true' }, ...paths));
-    }
     this.#control = control;
 
+    this.#drawSymbol(symbol);
     setText(this.#caption, t(label));
     this.element.title = t(label);
     this.element.hidden = !isShown;

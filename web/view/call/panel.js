@@ -12,6 +12,7 @@ import { duration } from '../../format.js';
 import { titleKey } from '../../model/calls.js';
 import { Dialog } from '../dialogs.js';
 import { fill, h, setText } from '../dom.js';
+import { drawer } from '../draw.js';
 import { ControlButton, controlsOf } from './controls.js';
 import { CallMedia } from './media.js';
 import { PageBar } from './page-bar.js';
@@ -41,6 +42,7 @@ export class Panel {
   #status = h('span', { role: 'status' });
   #time = h('span', { class: 'call-time', role: 'timer' });
   #note = h('span', { class: 'call-note', role: 'status' });
+  #drawFace;
   #buttons;
   #element;
   /** @type {Dialog | null} */
@@ -59,7 +61,10 @@ export class Panel {
     this.#ui = ui;
     this.#call = call;
     this.#accept = accept;
-    this.#buttons = this.#controls().map((control) => new ControlButton(control, report));
+    this.#drawFace = drawer(ui, (/** @type {import('../ui.js').Face} */ peer) =>
+      fill(this.#face, ui.avatar(peer, { size: 'large' })),
+    );
+    this.#buttons = this.#controls().map((control) => new ControlButton(ui, control, report));
 
     const [resize, unblock, ...others] = this.#buttons.map(({ element }) => element);
     const { remote, local, sound } = this.#media;
@@ -141,7 +146,7 @@ export class Panel {
 
   /** @param {import('../ui.js').Face} peer */
   draw(peer) {
-    if (JSON.stringify(peer) !== JSON.stringify(this.#peer)) fill(this.#face, this.#ui.avatar(peer, { size: 'large' }));
+    this.#drawFace(peer);
     this.#peer = peer;
     this.#redraw();
   }
@@ -158,7 +163,7 @@ export class Panel {
     setText(this.#status, t(STATUS[call.state] ?? titleKey(call)));
     setText(this.#note, call.state === 'connected' && !call.remote.microphone ? t('call.remote.muted') : '');
     this.#drawTime();
-    this.#controls().forEach((control, i) => this.#buttons[i].draw(control, t));
+    this.#controls().forEach((control, i) => this.#buttons[i].draw(control));
     this.#media.draw(call);
   }
 

@@ -4,6 +4,7 @@
 
 import { slowWait } from '../../model/permission.js';
 import { setText } from '../dom.js';
+import { drawer } from '../draw.js';
 
 /** The buttons that send something. */
 const BUTTONS = ['send', 'photo', 'attach', 'record'];
@@ -14,7 +15,16 @@ function timeText({ t }, seconds) {
   return [minutes, seconds % 60 && t('slow.seconds', { n: seconds % 60 })].filter(Boolean).join(' ');
 }
 
+/** @param {import('../ui.js').Ui} ui @param {{text: string, isWaiting: boolean}} values */
+function drawLine({ byId }, { text, isWaiting }) {
+  const line = byId('slow', HTMLElement);
+  setText(line, text);
+  line.hidden = !text;
+  for (const id of BUTTONS) byId(id, HTMLButtonElement).disabled = isWaiting;
+}
+
 export class SlowMode {
+  #draw;
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   #timer;
 
@@ -22,6 +32,7 @@ export class SlowMode {
   constructor(ui, store) {
     this.ui = ui;
     this.store = store;
+    this.#draw = drawer(ui, (/** @type {Parameters<typeof drawLine>[1]} */ values) => drawLine(ui, values));
     ui.signal.addEventListener('abort', () => clearTimeout(this.#timer));
   }
 
@@ -39,11 +50,8 @@ export class SlowMode {
   }
 
   draw() {
-    const { wait, text, ui } = this;
-    const line = ui.byId('slow', HTMLElement);
-    setText(line, text);
-    line.hidden = !text;
-    for (const id of BUTTONS) ui.byId(id, HTMLButtonElement).disabled = wait > 0;
+    const { wait, text } = this;
+    this.#draw({ text, isWaiting: wait > 0 });
 
     clearTimeout(this.#timer);
     if (wait) this.#timer = setTimeout(() => this.draw(), wait % 1000 || 1000);

@@ -9,6 +9,7 @@ import { keyOf, KIND } from '../../model/conversation.js';
 import { canRemove, canRename, roleOf } from '../../model/roles.js';
 import { confirm, dialog } from '../dialogs.js';
 import { h, icon, setText } from '../dom.js';
+import { drawer } from '../draw.js';
 import {
   attempt,
   dangerRow,
@@ -27,6 +28,7 @@ import { editCard } from './own-card.js';
 
 /** @typedef {import('../../chat/contacts.js').Contacts} Contacts */
 /** @typedef {import('../../../sdk/js/api/contacts.js').Card} Card */
+/** @typedef {ReturnType<CardView['values']>} Values */
 
 /** Longest text of a request, and longest remark or nickname. */
 const TEXT_LENGTH = 128;
@@ -72,6 +74,18 @@ function cardButton(symbol, label, onclick, { isPrimary = false } = {}) {
   return h('button', props, icon(symbol), label);
 }
 
+/** @param {import('../menu.js').Action[]} entries */
+const labelsOf = (entries) => entries.map(({ label }) => label);
+
+/** Values have no functions, so a click looks its entry up. @param {string[]} labels @param {() => import('../menu.js').Action[]} entries */
+function entryRows(labels, entries) {
+  const run = (/** @type {string} */ label) =>
+    entries()
+      .find((entry) => entry.label === label)
+      ?.run();
+  return labels.map((label) => dangerRow(label, () => run(label)));
+}
+
 class CardView {
   #body = h('div', { class: 'person-card' });
   #error = h('p', { class: 'error', role: 'alert' });
@@ -83,8 +97,7 @@ class CardView {
   #isAsked = false;
   /** Number of the newest load. Earlier ones have no effect. */
   #turn = 0;
-  /** What the dialog shows, as JSON. */
-  #shown = '';
+  #drawer;
 
   /** @param {Contacts} contacts @param {string} user @param {string} key */
   constructor(contacts, user, key) {
@@ -95,6 +108,7 @@ class CardView {
     this.user = user;
     this.key = key;
     this.isMe = user === store.people.me.id;
+    this.#drawer = drawer(ui, (/** @type {Values} */ values) => this.#fill(values));
     this.dialog = dialog(ui, 'card-dialog', ui.t('card'), this.#body, this.#error);
 
     whileOpen(this.dialog, store, 'change', () => this.#draw());
@@ -141,38 +155,57 @@ class CardView {
   }
 
   #draw() {
-    const { ui, people, user, key } = this;
-    const own = people.own(user);
-    const nickname = people.nickname(user, key);
-    const shown = JSON.stringify([
-      own,
-      nickname,
-      this.#card,
-      this.#isAsked,
-      this.#isMember,
-      this.#group,
-      people.blocked.has(user),
-    ]);
-    if (shown === this.#shown) return;
-    this.#shown = shown;
+    this.#drawer(this.values());
+  }
 
+  values() {
+    const { ui, people, user, key } = this;
+    const { sdk, page, store } = this.contacts;
+    const { rights } = store;
+    const card = this.#card;
+    const needsFriend = sdk.contacts.settings?.friends_only === true && !card?.friend;
+    const mayWrite = rights.mayWrite({ kind: KIND.private, target: user });
+    return {
+      card,
+      own: people.own(user),
+      remark: card?.remark ?? people.remark(user),
+      nickname: people.nickname(user, key),
+      group: this.#isMember ? this.#group : undefined,
+      isAsked: this.#isAsked,
+      isBlocked: people.blocked.has(user),
+      hasOptions: ui.has('options'),
+      hasFriends: rights.grants('contacts'),
+      canEdit: card !== null && rights.grants('profile'),
+      canWrite: !page.only && ui.has('new-chat') && !needsFriend && mayWrite,
+      penalties: labelsOf(this.#penalties()),
+      reports: labelsOf(page.actions.reports(user)),
+    };
+  }
+
+  #penalties() {
+    if (!this.#group) return [];
+    const place = { kind: KIND.group, target: this.#group.target };
+    return this.contacts.page.actions.penalties({ place, user: this.user, banned: () => this.dialog.close() });
+  }
+
+  /** @param {Values} values */
+  #fill(values) {
     refill(
-      ui,
+      this.ui,
       this.#body,
-      this.#head(own, nickname),
-      this.#details(),
-      this.isMe ? this.#ownButtons() : this.#contactButtons(),
-      this.#inGroup(nickname),
-      this.#dangerRows(),
+      this.#head(values),
+      this.#details(values),
+      this.isMe ? values.canEdit && this.#ownButtons() : this.#contactButtons(values),
+      this.#inGroup(values),
+      this.#dangerRows(values),
     );
   }
 
-  /** @param {import('../../model/types.js').Person} own @param {string} nickname */
-  #head(own, nickname) {
+  /** @param {Values} values */
+  #head({ card, own, remark, nickname, group }) {
     const { t, avatar } = this.ui;
-    const { remark = this.people.remark(this.user), profile } = this.#card ?? {};
     const name = remark || own.name;
-    const role = this.#group && this.#isMember ? roleOf(this.#group, this.user) : 'member';
+    const role = group ? roleOf(group, this.user) : 'member';
     const line = (/** @type {string} */ label, /** @type {string | undefined} */ text) =>
       text && h('p', { class: 'hint' }, t('list.from', { name: t(label), text }));
 
@@ -186,19 +219,20 @@ class CardView {
         h('h3', {}, h('bdi', {}, name), role !== 'member' && [' ', h('span', { class: 'tag' }, t(`role.${role}`))]),
         line('card.name', remark && own.name),
         line('card.nickname', nickname),
-        line('card.handle', profile?.handle),
+        line('card.handle', card?.profile?.handle),
         line('card.id', own.id),
       ),
     );
   }
 
-  #details() {
+  /** @param {Values} values */
+  #details({ card }) {
     const { ui, user } = this;
     const { sdk, friends } = this.contacts;
     const { t } = ui;
-    if (!this.#card) return null;
+    if (!card) return null;
 
-    const { friend, remark, profile } = this.#card;
+    const { friend, remark, profile } = card;
     const editRemark = () =>
       editText(
         ui,
@@ -220,48 +254,40 @@ class CardView {
 
   #ownButtons() {
     const { contacts, ui } = this;
-    if (!this.#card || !contacts.store.rights.grants('profile')) return null;
     const edit = () => editCard(contacts, () => this.#load());
     return h('div', { class: 'card-buttons' }, cardButton('compose', ui.t('card.own'), edit));
   }
 
-  #contactButtons() {
+  /** @param {Values} values */
+  #contactButtons(values) {
     const { contacts, ui, user } = this;
-    const { rights } = contacts.store;
-    const card = this.#card;
-
-    const needsFriend = contacts.sdk.contacts.settings?.friends_only === true && !card?.friend;
-    const mayWrite = rights.mayWrite({ kind: KIND.private, target: user });
-    const canWrite = !contacts.page.only && ui.has('new-chat') && !needsFriend && mayWrite;
-    const isStranger = card !== null && !card.friend && rights.grants('contacts');
-
+    const { card, canWrite, hasFriends } = values;
+    const isStranger = card !== null && !card.friend && hasFriends;
     const write = () => contacts.enter(keyOf(KIND.private, user));
     return h(
       'div',
       { class: 'card-buttons' },
       canWrite && cardButton('chat', ui.t('card.write'), write, { isPrimary: true }),
-      isStranger && this.#friendRequest({ isPrimary: !canWrite }),
+      isStranger && this.#friendRequest(values),
     );
   }
 
-  /** The button for a friend request, or the reason why there is none. @param {{isPrimary: boolean}} style */
-  #friendRequest(style) {
+  /** The button for a friend request, or the reason why there is none. @param {Values} values */
+  #friendRequest({ card, isAsked, canWrite }) {
     const { t } = this.ui;
-    const obstacle = this.#isAsked ? t('friend.waiting') : this.#card?.adding === 'nobody' && t('friend.closed');
+    const obstacle = isAsked ? t('friend.waiting') : card?.adding === 'nobody' && t('friend.closed');
     if (obstacle) return h('p', { class: 'hint' }, obstacle);
-    return cardButton('invite', t('friend.add'), () => askFriend(this.contacts, this.user), style);
+    return cardButton('invite', t('friend.add'), () => askFriend(this.contacts, this.user), { isPrimary: !canWrite });
   }
 
-  /** What the reader can do with the user as a member of the hosted group. @param {string} nickname */
-  #inGroup(nickname) {
+  /** What the reader can do with the user as a member of the hosted group. @param {Values} values */
+  #inGroup({ group, nickname, hasOptions, penalties }) {
     const { contacts, ui, user, people } = this;
     const { sdk, hosted } = contacts;
     const { t } = ui;
-    const group = this.#group;
-    if (!group || !this.#isMember || this.isMe || !ui.has('options')) return null;
+    if (!group || this.isMe || !hasOptions) return null;
 
     const { target } = group;
-    const name = people.name(user, this.key);
     const change = (/** @type {Promise<unknown>} */ action, /** @type {Record<string, string>} */ reasons = {}) =>
       attempt(ui, hosted.after(target, action), reasons);
     const rename = () =>
@@ -270,14 +296,12 @@ class CardView {
         await this.#load();
       });
     const remove = async () => {
+      const name = people.name(user, this.key);
       if (!(await confirm(ui, t('group.remove.confirm', { name }), t('group.remove.yes')))) return;
       if (await change(sdk.hosted.remove(target, [user]))) this.dialog.close();
     };
 
     const isOwner = group.role === 'owner';
-    const place = { kind: KIND.group, target };
-    const penalties = contacts.page.actions.penalties({ place, user, banned: () => this.dialog.close() });
-
     const settings = rows(
       toggle(t('member.follow'), group.followed.includes(user), (on) =>
         change(sdk.hosted.follow(target, [user], on), { full: 'member.follow.full' }),
@@ -288,20 +312,19 @@ class CardView {
         ),
       canRename(group, user) && row(t('card.nickname'), nickname || t('unset'), rename),
       isOwner && row(t('transfer'), '', () => transferTo(contacts, group, user)),
-      ...penalties.map(({ label, run }) => dangerRow(label, run)),
+      ...entryRows(penalties, () => this.#penalties()),
       canRemove(group, user) && dangerRow(t('member.remove'), remove),
     );
     return h('section', {}, h('h3', {}, t('card.group', { name: group.remark || group.name })), settings);
   }
 
-  /** Blocks or reports the user, or ends the friendship. */
-  #dangerRows() {
+  /** Blocks or reports the user, or ends the friendship. @param {Values} values */
+  #dangerRows({ card, isBlocked, hasOptions, hasFriends, reports }) {
     const { ui, user, people } = this;
     const { sdk, friends, page } = this.contacts;
     const { t } = ui;
     if (this.isMe) return null;
 
-    const isBlocked = people.blocked.has(user);
     const remove = async () => {
       if (!(await confirm(ui, t('friend.remove.confirm', { name: people.name(user) }), t('friend.remove')))) return;
       if (await attempt(ui, sdk.contacts.remove([user]))) friends.friendsChanged();
@@ -312,9 +335,9 @@ class CardView {
     };
 
     return rows(
-      ui.has('options') && dangerRow(t(isBlocked ? 'thread.unblock' : 'card.block'), block),
-      ...page.actions.reports(user).map(({ label, run }) => dangerRow(label, run)),
-      this.#card?.friend && page.store.rights.grants('contacts') && dangerRow(t('friend.remove'), remove),
+      hasOptions && dangerRow(t(isBlocked ? 'thread.unblock' : 'card.block'), block),
+      ...entryRows(reports, () => page.actions.reports(user)),
+      card?.friend && hasFriends && dangerRow(t('friend.remove'), remove),
     );
   }
 }

@@ -4,6 +4,7 @@
 
 import { countText } from '../../model/conversation.js';
 import { fill, h, icon, setText } from '../dom.js';
+import { drawer } from '../draw.js';
 
 /** @typedef {'chats' | 'contacts'} Tab */
 /**
@@ -30,8 +31,7 @@ export class Tabs {
   #current = 'chats';
   /** @type {TabsModel} */
   #model = { shown: false, unread: 0, waiting: 0 };
-  /** All that the buttons show, as JSON. */
-  #drawn = '';
+  #draw;
   #chats;
   #contacts;
   #bar;
@@ -43,6 +43,7 @@ export class Tabs {
    */
   constructor(ui, { contacts, prepare }) {
     this.ui = ui;
+    this.#draw = drawer(ui, (/** @type {TabsModel & {isChats: boolean}} */ values) => this.#fill(values));
     this.#chats = h('button', {
       type: 'button',
       id: 'tab-chats',
@@ -76,23 +77,20 @@ export class Tabs {
 
   /** @param {TabsModel} model */
   draw(model) {
-    const { t, texts } = this.ui;
     this.#model = model;
     if (!model.shown) this.select('chats');
     const isChats = this.#current === 'chats';
     const unread = isChats ? 0 : model.unread; // the list shows its own numbers
-    const renderKey = JSON.stringify([model.shown, isChats, unread, model.waiting, texts.revision]);
-    if (renderKey === this.#drawn) return;
-    this.#drawn = renderKey;
-    this.#bar.hidden = !model.shown;
+    this.#draw({ ...model, isChats, unread });
+  }
+
+  /** @param {TabsModel & {isChats: boolean}} values */
+  #fill({ shown, isChats, unread, waiting }) {
+    const { t } = this.ui;
+    this.#bar.hidden = !shown;
     this.#chats.setAttribute('aria-pressed', String(isChats));
     this.#contacts.setAttribute('aria-pressed', String(!isChats));
     fill(this.#chats, icon('chat'), t('list.title'), badge(unread, t('unread', { n: countText(unread) })));
-    fill(
-      this.#contacts,
-      icon('people'),
-      t('contacts.title'),
-      badge(model.waiting, t('contacts.waiting', { n: model.waiting })),
-    );
+    fill(this.#contacts, icon('people'), t('contacts.title'), badge(waiting, t('contacts.waiting', { n: waiting })));
   }
 }

@@ -9,6 +9,9 @@ import { beginning } from '../../model/fields.js';
 import { hasNewAnnouncement } from '../../model/roles.js';
 import { ANNOUNCEMENTS } from '../../service/stored.js';
 import { fill, h, icon, iconButton } from '../dom.js';
+import { drawer } from '../draw.js';
+
+/** @typedef {{key: string, announcement: string, pinId?: string, pinText: string, pins: number}} Values */
 
 /** Groups for which the browser remembers the announcement that the user has seen. */
 const REMEMBERED = 200;
@@ -21,8 +24,7 @@ function barButton(symbol, title, text, onclick) {
 
 export class GroupBars {
   #element = h('div', { id: 'bars', class: 'bars' });
-  /** All that the bars show, as JSON. */
-  #drawn = '';
+  #draw;
 
   /**
    * @param {import('../ui.js').Ui} ui
@@ -39,6 +41,7 @@ export class GroupBars {
     this.store = store;
     this.storage = storage;
     this.actions = actions;
+    this.#draw = drawer(ui, (/** @type {Values} */ values) => this.#fill(values));
     ui.byId('log', HTMLElement).parentElement?.before(this.#element);
   }
 
@@ -54,17 +57,18 @@ export class GroupBars {
     const announcement =
       hosted && hasNewAnnouncement(hosted, people.me.id, this.#seen[open]) ? beginning(hosted.announcement, 200) : '';
     const pin = hosted ? pinned[0] : undefined;
-    const count = hosted ? pinned.length + unseenPins.length : 0;
-    const text = pin
+    const pins = hosted ? pinned.length + unseenPins.length : 0;
+    const pinText = pin
       ? ui.t('list.from', { name: people.name(pin.from, open), text: this.actions.preview(pin) })
       : ui.t('pins.unseen');
+    this.#draw({ key: open, announcement, pinId: pin?.id, pinText, pins });
+  }
 
-    const renderKey = JSON.stringify([open, announcement, pin?.id, text, count, ui.texts.revision]);
-    if (renderKey === this.#drawn) return;
-    this.#drawn = renderKey;
-
+  /** @param {Values} values */
+  #fill({ announcement, pinId, pinText, pins }) {
+    const { ui } = this;
     if (this.#element.contains(ui.focused)) ui.byId('log', HTMLElement).focus({ preventScroll: true });
-    fill(this.#element, announcement && this.#announcement(announcement), count > 0 && this.#pin(pin?.id, text, count));
+    fill(this.#element, announcement && this.#announcement(announcement), pins > 0 && this.#pin(pinId, pinText, pins));
   }
 
   /** @param {string} text */
