@@ -20,10 +20,10 @@ import {
   rule,
   text,
   tuple,
-} from './checks.js';
+} from '../element/checks.js';
 
 /**
- * @typedef {import('./checks.js').Check} Check
+ * @typedef {import('../element/checks.js').Check} Check
  * @typedef {string | number} Id
  * @typedef {{code: string, message: string}} Failure
  * @typedef {{type: 'set', id?: Id, values: Record<string, any>}} SetMessage
