@@ -145,7 +145,7 @@ describe('the element as a built-in one', () => {
     await visitor.run((chat) => {
       chat.setAttribute('disable', 'voice serch');
     });
-    await warned('disable has "serch"');
+    await warned('disable[1] is "serch"');
     await visitor.run((chat) => void (chat.token = Promise.resolve('late')));
     await warned('token must be a string');
   });

@@ -202,8 +202,8 @@ describe('the element in a site', () => {
     }
 
     assert.deepEqual((await ed.warnings()).map((line) => line.replace('hongyan-chat: ', '')).sort(), [
-      'bad_value: actions.message[3] needs a text as label, and functions as run and shows',
-      'bad_value: layout is "tiny", but must be "compact" or "default"',
+      'bad_value: actions.message[3] must be an object with a text as label, and functions as run and shows',
+      'bad_value: layout is "tiny", but must be one of compact, default',
       'bad_value: subject.picture must be an HTTP or HTTPS address',
       'bad_value: subject.text must be a string of at most 1000 characters',
       'prepare_failed: prepare has failed: the response has the status 503',

@@ -124,13 +124,12 @@ describe('the bridge', () => {
     await holds(app.page, `!Object.values(localStorage).join().includes('for Gus')`);
   });
 
-  it('names a bad value, changes nothing, and ignores the address and other windows', async () => {
+  it('names a bad value, applies the others, and ignores the address and other windows', async () => {
     const app = await App.open({ transport: 'React Native on iOS' });
     const secret = await token('ann');
     await app.load(Person.server.origin, `?token=${secret}#token=${secret}`);
-    await app.set({ theme: 'light' });
 
-    const bad = { token: secret, theme: 'dark', insets: { top: '1' } };
+    const bad = { theme: 'light', insets: { top: '1' } };
     await assert.rejects(app.set(bad), { code: 'bad_message', message: /^values\.insets\.top must be a number/ });
     await app.post({ type: 'call', method: 'back' });
     assert.match((await app.event('error', { code: 'bad_message' })).message, /^id must be/);

@@ -2,21 +2,6 @@
  * Reads the attributes of the element, and what it inherits from the document and the browser.
  */
 
-/** The properties that a page can set, also before the element is defined. */
-export const PROPERTIES = [
-  'token',
-  'getToken',
-  'getUsers',
-  'renderers',
-  'subject',
-  'prepare',
-  'actions',
-  'texts',
-  'visible',
-  'offlineUser',
-  'push',
-];
-
 const DARK = '(prefers-color-scheme: dark)';
 /** A phone, upright or turned. */
 const PHONE = '(max-width: 480px), (max-height: 480px) and (pointer: coarse)';

@@ -22,13 +22,14 @@ import { parts } from '../parts.js';
 import { watchInvitations } from '../service/invitations.js';
 import { Additions } from './additions.js';
 import { ADDRESS_NAMES, addressOf, keyFrom } from './address.js';
-import { isOn, isPhone, PROPERTIES, themeOf, watchSurroundings } from './attributes.js';
+import { isOn, isPhone, themeOf, watchSurroundings } from './attributes.js';
 import { ChatLoader } from './chat-loader.js';
 import { noticeFor } from './notice.js';
 import { recall, remember } from './remember.js';
 import { Runs } from './runs.js';
 import { hasUploads } from './scope.js';
 import { Shell } from './shell.js';
+import { ATTRIBUTES, dashed, PROPERTIES, readValue } from './values.js';
 import { warn } from './warn.js';
 
 /**
@@ -43,29 +44,22 @@ import { warn } from './warn.js';
  * The properties that are no attributes (all but `token`), by the name that such an attribute would have. They are
  * observed only to warn of that mistake.
  */
-const ONLY_PROPERTIES = new Map(PROPERTIES.slice(1).map((name) => [name.toLowerCase(), name]));
+const ONLY_PROPERTIES = new Map(Object.keys(PROPERTIES).map((name) => [name.toLowerCase(), name]));
+ONLY_PROPERTIES.delete('token');
 /** The element warns if the page has set neither `token` nor `getToken` after this time, ms. */
 const LOGIN_WAIT = 5000;
 /** With this share of the chat on the screen, its messages count as seen. */
 const SEEN = 0.3;
 
+const warnOfValue = (/** @type {string} */ problem) => warn('bad_value', problem);
+
 export class HongyanChat extends Additions {
   static observedAttributes = [
     'token',
     'url',
-    ...ADDRESS_NAMES,
     'floating',
-    'lang',
-    'theme',
-    'disable',
-    'label',
-    'room-title',
-    'greeting',
-    'layout',
-    'chat-title',
-    'chat-picture',
-    'count',
     'hidden',
+    ...Object.keys(ATTRIBUTES).map(dashed),
     ...ONLY_PROPERTIES.keys(),
   ];
 
@@ -84,7 +78,7 @@ export class HongyanChat extends Additions {
    */
   #recalled;
 
-  #texts = new Texts({ warn: (problem) => warn('bad_value', problem) });
+  #texts = new Texts({ warn: warnOfValue });
   #shell = new Shell(this.attachShadow({ mode: 'open' }), {
     toggle: () => (this.#isExpanded ? this.close() : this.open().catch(() => {})),
     retry: () => this.#runs.retry(),
@@ -143,7 +137,7 @@ export class HongyanChat extends Additions {
   constructor() {
     super(() => this.#updateSoon());
     // A property that the page has set before the element was defined hides its setter.
-    for (const name of PROPERTIES) {
+    for (const name of Object.keys(PROPERTIES)) {
       if (!Object.hasOwn(this, name)) continue;
       const value = Reflect.get(this, name);
       Reflect.deleteProperty(this, name);
@@ -183,9 +177,7 @@ export class HongyanChat extends Additions {
   }
 
   set token(token) {
-    const isValid = typeof (token ?? '') === 'string';
-    if (!isValid) warn('bad_value', 'token must be a string. For a promise or a function, use getToken');
-    this.#runs.setToken((isValid ? token?.trim() : null) ?? null);
+    this.#runs.setToken(readValue('token', token, warnOfValue));
   }
 
   /**
@@ -196,9 +188,7 @@ export class HongyanChat extends Additions {
   }
 
   set getToken(callback) {
-    if (callback && typeof callback !== 'function')
-      warn('bad_value', 'getToken must be a function, such as () => fetch(…)');
-    this.#runs.setGetToken(callback ?? null);
+    this.#runs.setGetToken(readValue('getToken', callback || null, warnOfValue));
   }
 
   /** The page's function that returns the names and pictures of users. They replace those of the node. */
@@ -208,7 +198,7 @@ export class HongyanChat extends Additions {
 
   set getUsers(callback) {
     const isFirst = !this.#getUsers;
-    this.#getUsers = callback ?? null;
+    this.#getUsers = readValue('getUsers', callback || null, warnOfValue);
     if (isFirst) this.#run?.chat?.page.names.reload();
   }
 
@@ -217,8 +207,9 @@ export class HongyanChat extends Additions {
     return this.#runs.push.value;
   }
 
-  set push(push) {
-    this.#runs.setPush(push);
+  set push(value) {
+    const push = readValue('push', value, warnOfValue);
+    if (push !== undefined) this.#runs.setPush(push);
   }
 
   /** What an app says about its WebView. It overrides the document's visibility and focus, unless it is null. */
@@ -226,13 +217,11 @@ export class HongyanChat extends Additions {
     return this.#runs.visibility.override;
   }
 
-  set visible(visible) {
-    if (typeof (visible ?? false) !== 'boolean') {
-      warn('bad_value', 'visible must be true, false or null');
-      return;
-    }
+  set visible(value) {
+    const visible = readValue('visible', value, warnOfValue);
+    if (visible === undefined) return;
     if (visible === false) this.#run?.chat?.hide();
-    this.#runs.visibility.setOverride(visible ?? null);
+    this.#runs.visibility.setOverride(visible);
   }
 
   /** The id of the user whose list and newest messages the device keeps, and shows before any token or connection. */
@@ -240,12 +229,10 @@ export class HongyanChat extends Additions {
     return this.#runs.deviceUser.offlineUser;
   }
 
-  set offlineUser(user) {
-    if (typeof (user ?? '') !== 'string') {
-      warn('bad_value', 'offlineUser must be the id of a user as a string, or null');
-      return;
-    }
-    this.#runs.deviceUser.offlineUser = user || null;
+  set offlineUser(value) {
+    const user = readValue('offlineUser', value, warnOfValue);
+    if (user === undefined) return;
+    this.#runs.deviceUser.offlineUser = user;
     this.#updateSoon();
   }
 

@@ -3,7 +3,7 @@
  * element.
  */
 
-import { PROPERTIES } from './attributes.js';
+import { dashed, PROPERTIES } from './values.js';
 
 /**
  * @typedef {import('./element.js').HongyanChat} HongyanChat
@@ -21,9 +21,6 @@ import { PROPERTIES } from './attributes.js';
 
 /** Only null ends these. If they are left out, as when a `Chat` is unmounted, they keep their values. */
 const LASTING = ['push', 'offlineUser'];
-
-/** @param {string} name such as `chatTitle` */
-const dashed = (name) => name.replace(/[A-Z]/gu, (letter) => `-${letter.toLowerCase()}`);
 
 /** The names whose values differ. @param {Record<string, unknown>} old @param {Record<string, unknown>} next */
 const changes = (old, next) => Object.keys({ ...old, ...next }).filter((name) => old[name] !== next[name]);
@@ -45,7 +42,7 @@ export class PropWriter {
 
     for (const name of changes(old, props)) {
       if (LASTING.includes(name) && props[name] === undefined) continue;
-      if (PROPERTIES.includes(name)) Reflect.set(this.element, name, props[name] ?? null);
+      if (Object.hasOwn(PROPERTIES, name)) Reflect.set(this.element, name, props[name] ?? null);
       else if (/^on[A-Z]/u.test(name)) this.#listen(name);
       else if (name === 'style') this.#writeStyle(old.style ?? {}, props.style ?? {});
       else this.#writeAttribute(name === 'className' ? 'class' : dashed(name), props[name] ?? false);

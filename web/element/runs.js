@@ -116,7 +116,7 @@ export class Runs {
   /** @param {import('./types.js').Push | null} push null ends the notifications */
   setPush(push) {
     const old = this.push.value;
-    this.push.set(push);
+    this.push.value = push;
     if (old && !this.push.value)
       this.deviceUser.endPush(this.#token ?? '', this.current).catch((e) => this.#owner.pushFailed(e));
     this.#owner.updateSoon();

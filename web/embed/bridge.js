@@ -47,7 +47,8 @@ export class Bridge {
     switch (message.type) {
       case 'set':
         this.#target.set(message.values);
-        if ((message.id ?? null) !== null) this.#send('result', { id: message.id, value: null });
+        if (message.error) this.#refuse({ id: message.id ?? undefined, isResult: false, error: message.error });
+        else if ((message.id ?? null) !== null) this.#send('result', { id: message.id, value: null });
         return;
       case 'call':
         return void this.#answer(message);
@@ -95,7 +96,7 @@ export class Bridge {
     }
   }
 
-  /** @param {import('./messages.js').Bad} bad */
+  /** @param {Omit<import('./messages.js').Bad, 'type'>} bad */
   #refuse({ id, isResult, error }) {
     // Do not answer a bad result: the host would match the id to one of its own calls.
     if (isResult) this.#asked.get(id)?.({ error });

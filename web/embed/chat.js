@@ -6,8 +6,9 @@
  */
 
 import { ADDRESS_NAMES } from '../element/address.js';
+import { ATTRIBUTES, dashed } from '../element/values.js';
 import { errorOf } from './bridge.js';
-import { addressNamesIn, ATTRIBUTES, FUNCTIONS, PROPERTIES, SIDES } from './messages.js';
+import { addressNamesIn, FUNCTIONS, JSON_PROPERTIES, SIDES } from './messages.js';
 
 /**
  * @typedef {Pick<import('./bridge.js').Bridge, 'emit' | 'ask'>} Host
@@ -19,8 +20,6 @@ const EVENTS = ['ready', 'unread', 'message', 'conversation', 'state', 'navigati
 const IMMEDIATE = ['back', 'logout'];
 /** A call waits this long for the login, ms. */
 const LOGIN_WAIT = 60_000;
-
-const attributeName = (/** @type {string} */ key) => key.replace(/[A-Z]/gu, (letter) => `-${letter.toLowerCase()}`);
 
 export class EmbeddedChat {
   #element;
@@ -55,7 +54,7 @@ export class EmbeddedChat {
     if (addressNamesIn(values).length > 0) for (const name of ADDRESS_NAMES) this.#setAttribute(name, values[name]);
     for (const key of Object.keys(ATTRIBUTES).filter(has)) this.#setAttribute(key, values[key]);
     if (has('functions')) this.#setFunctions(values.functions ?? []);
-    for (const key of Object.keys(PROPERTIES).filter(has)) Reflect.set(this.#element, key, values[key]);
+    for (const key of JSON_PROPERTIES.filter(has)) Reflect.set(this.#element, key, values[key]);
 
     if (has('accent')) this.#element.style.setProperty('--hongyan-accent', values.accent);
     if (has('insets')) this.#setInsets(values.insets);
@@ -93,11 +92,10 @@ export class EmbeddedChat {
     for (const end of this.#early) end(error);
   }
 
-  /** @param {string} key @param {string | string[] | null | undefined} value */
+  /** @param {string} key @param {string | null | undefined} value */
   #setAttribute(key, value) {
-    const text = Array.isArray(value) ? value.join(' ') : value;
-    if (text === undefined || text === null) this.#element.removeAttribute(attributeName(key));
-    else this.#element.setAttribute(attributeName(key), text);
+    if (value === undefined || value === null) this.#element.removeAttribute(dashed(key));
+    else this.#element.setAttribute(dashed(key), value);
   }
 
   /** @param {string[]} names of the functions that the host answers */

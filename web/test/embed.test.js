@@ -13,7 +13,7 @@ const set = (values) => ({ v: 1, type: 'set', values });
 const call = (method, ...args) => ({ v: 1, type: 'call', id: 1, method, args });
 
 const GOOD = [
-  set({ token: TOKEN, with: 'bo', group: null, disable: ['voice'], accent: '#d36', functions: ['getToken'] }),
+  set({ token: TOKEN, with: 'bo', group: null, disable: 'voice', accent: '#d36', functions: ['getToken'] }),
   set({ push: { service: 'apns', token: TOKEN, sandbox: true }, insets: { top: 47.5 }, disable: 'voice files' }),
   set({ subject: { title: 'Bike', link: 'https://shop.example/7' }, actions: { message: [{ id: 1, label: 'Save' }] } }),
   call('send', { type: 'app:Order', content: { constructor: 1 } }, { group: 'club' }),
@@ -45,7 +45,7 @@ test('the error for a bad message names the field', () => {
     [set({ constructor: 1 }), /unknown field "constructor"/],
     [set({ with: 'bo', room: 'show' }), /has with and room/],
     [set({ with: '' }), /^values\.with is empty/],
-    [set({ disable: 'voice video' }), /^values\.disable\[1\] must be one of/],
+    [set({ disable: 'voice video' }), /^values\.disable\[1\] is "video", but must be one of/],
     [set({ push: { service: 'apns' } }), /^values\.push\.token must be/],
     [set({ subject: { title: 'a', link: 'javascript:1' } }), /^values\.subject\.link must be an HTTP/],
     [call('getClient'), /^method "getClient" is unknown/],
@@ -58,10 +58,38 @@ test('the error for a bad message names the field', () => {
   }
 });
 
-test('a damaged message is applied whole or refused once, and no error has its token', () =>
+test('a bad value holds back no other, and a bad part no other part', () => {
+  const cases = [
+    [{ subject: { title: 'Bike', picture: '' } }, { subject: { title: 'Bike' } }, false],
+    [{ chatPicture: '', theme: '', disable: ['voice'] }, { chatPicture: null, theme: null, disable: 'voice' }, false],
+    [{ subject: { title: 'Bike', link: 'javascript:1' } }, { subject: { title: 'Bike' } }, true],
+    [{ subject: { title: 'x'.repeat(129) } }, { subject: null }, true],
+    [{ disable: 'video voice', insets: { top: '1', left: 2 } }, { disable: 'voice', insets: { left: 2 } }, true],
+    [{ texts: JSON.parse('{"__proto__":{}}'), colour: 'red' }, { texts: null }, true],
+    // These would delete the stored chats, and end the notifications.
+    [{ offlineUser: 7, push: { service: 'apns' } }, {}, true],
+    // Without an id, the element would show all conversations.
+    [{ group: 7 }, { group: '' }, true],
+    [{ with: 'bo', room: 'show' }, { with: '', room: '' }, true],
+  ];
+  for (const [given, expected, isReported] of cases) {
+    const applied = [];
+    const { sent, receive } = startBridge({ set: (values) => applied.push(values) });
+    receive({ ...set({ ...given, token: TOKEN, visible: false }), id: 1 });
+
+    assert.deepEqual(applied, [{ ...expected, token: TOKEN, visible: false }]);
+    assert.deepEqual(
+      sent.map(({ id, error }) => [id, error?.code]),
+      [[1, isReported ? 'bad_message' : undefined]],
+    );
+  }
+});
+
+test('a damaged message is applied or refused once, its other values arrive, and no error has its token', () =>
   forSeeds(4000, (random) => {
     const { pick, value } = anyJson(random);
-    const message = structuredClone(pick(GOOD));
+    const good = pick(GOOD);
+    const message = structuredClone(good);
     const objectsIn = (one) => (one instanceof Object ? [one, ...Object.values(one).flatMap(objectsIn)] : []);
     const damaged = pick(objectsIn(message));
     damaged[pick([...Object.keys(damaged), TOKEN])] = pick([value(), TOKEN, undefined]);
@@ -75,10 +103,15 @@ test('a damaged message is applied whole or refused once, and no error has its t
     receive(message);
 
     const errors = sent.filter(({ error, detail }) => (error ?? detail)?.code === 'bad_message');
-    assert.equal(applied.length + errors.length, 1);
+    if (message.type !== 'set' || applied.length === 0) assert.equal(applied.length + errors.length, 1);
+    assert.ok(errors.length <= 1);
     assert.ok(!JSON.stringify(errors.map(({ error, detail }) => error ?? detail)).includes(TOKEN));
-    if (applied.length > 0)
-      assert.equal(JSON.stringify(applied[0]), JSON.stringify(message.values ?? message.args ?? []));
+    if (applied.length === 0) return;
+    if (message.type === 'call') return assert.equal(JSON.stringify(applied[0]), JSON.stringify(message.args ?? []));
+
+    const isIntact = (key) => JSON.stringify(message.values[key]) === JSON.stringify(good.values[key]);
+    const others = Object.keys(good.values).filter((key) => isIntact(key) && key !== 'with');
+    for (const key of others) assert.deepEqual(applied[0][key], good.values[key]);
   }));
 
 test('a bad result fails the call of the page, and gets no result', async () => {

@@ -25,8 +25,6 @@ export class ChatBridge {
   #isClosed = false;
   /** The JSON of each value that was sent. @type {Record<string, string>} */
   #sent = {};
-  /** The names of the values that the page has refused. @type {string[]} */
-  #refused = [];
   /** Calls without a result, by id. @type {Map<number, {resolve(value: any): void, reject(error: Error): void}>} */
   #calls = new Map();
 
@@ -37,7 +35,7 @@ export class ChatBridge {
 
   /**
    * Sends only the changes, because a repeated `token` or `with` would undo what has happened since.
-   * The page refuses all changes if one is bad. They are then sent again with the next change.
+   * It rejects if one is bad. The page has then applied the others.
    *
    * @param {Record<string, unknown>} values all values. One that is missing now is reset
    */
@@ -47,16 +45,9 @@ export class ChatBridge {
     const changed = allNames.filter((name) => json(values[name]) !== (this.#sent[name] ?? 'null'));
     if (changed.length === 0) return;
 
-    const names = [...this.#refused.splice(0), ...changed];
-    const changes = Object.fromEntries(names.map((name) => [name, values[name] ?? null]));
     for (const name of changed) this.#sent[name] = json(values[name]);
-
-    try {
-      await this.#request({ type: 'set', values: changes });
-    } catch (error) {
-      this.#refused.push(...Object.keys(changes));
-      throw error;
-    }
+    const changes = Object.fromEntries(changed.map((name) => [name, values[name] ?? null]));
+    await this.#request({ type: 'set', values: changes });
   }
 
   /** Calls a method of the page. @param {string} method @param {unknown[]} args */

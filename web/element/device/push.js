@@ -9,21 +9,10 @@
 
 import { endPush, pushUser, RegistrationStore, unregisterOverHttp } from '../../../sdk/js/push/memory.js';
 import { local } from '../../base/storage.js';
-import { warn } from '../warn.js';
 
 /** @typedef {import('../types.js').Push} Push */
 
-const SERVICES = ['apns', 'fcm', 'gateway'];
-
 const markOf = (/** @type {string} */ url) => `hongyan.element-push ${url}`;
-
-/** What is wrong with a value of the property, or ''. @param {any} push */
-function problemOf(push) {
-  if (push.service === undefined)
-    return push.serviceWorker ? '' : 'push needs serviceWorker for Web Push, or service and token for an app';
-  if (!SERVICES.includes(push.service)) return `push.service must be one of ${SERVICES.join(', ')}`;
-  return typeof push.token === 'string' && push.token ? '' : 'push.token must be the token of the device';
-}
 
 export class PushSetting {
   /** @type {Push | null} */
@@ -34,13 +23,6 @@ export class PushSetting {
   #retryToken = '';
   /** The node whose unfinished ends have been resumed. */
   #resumedUrl = '';
-
-  /** A bad value changes nothing. @param {Push | null | undefined} push */
-  set(push) {
-    const problem = push === null || push === undefined ? '' : problemOf(push);
-    if (problem) warn('bad_value', problem);
-    else this.value = push ?? null;
-  }
 
   /**
    * Marks the registration as the element's own. The first call also resumes an end that has failed on an earlier page.
