@@ -9,6 +9,7 @@ Future<void> enableChatPush(
   ChatView chat, {
   required ScaffoldMessengerState messenger,
   required VoidCallback showChat,
+  void Function(Object error) onError = _logError,
 }) async {
   bool isForChat(RemoteMessage message) => message.data.containsKey('user') && message.data.containsKey('tag');
 
@@ -31,22 +32,24 @@ Future<void> enableChatPush(
       ..showSnackBar(SnackBar(content: text, action: action, persist: false));
   }
 
-  void register(String? token) {
-    if (token != null) chat.setValue('push', {'service': 'fcm', 'token': token});
-  }
-
   final messaging = FirebaseMessaging.instance;
   FirebaseMessaging.onMessage.listen(showInApp);
   FirebaseMessaging.onMessageOpenedApp.listen(openTapped);
-  messaging.onTokenRefresh.listen(register);
+  messaging.onRegistered.listen((id) => chat.setValue('push', {'service': 'fcm', 'token': id}));
   openTapped(await messaging.getInitialMessage());
 
   await messaging.requestPermission();
   if (defaultTargetPlatform == TargetPlatform.iOS) await _waitForApns(messaging);
-  register(await messaging.getToken());
+
+  // The first attempt can lack a network, so each return to the app makes another.
+  void register() => messaging.register().catchError(onError);
+  AppLifecycleListener(onResume: register);
+  register();
 }
 
-/// `getToken` throws until APNs has answered. Without a network, this waits until there is one.
+void _logError(Object error) => debugPrint('The chat gets no notifications: $error');
+
+/// FCM cannot register until APNs has answered. Without a network, this waits until there is one.
 Future<void> _waitForApns(FirebaseMessaging messaging) async {
   while (await messaging.getAPNSToken() == null) {
     await Future<void>.delayed(const Duration(seconds: 1));

@@ -1,23 +1,26 @@
 // The chat in a Flutter app. See docs/phone-apps.md. Keep it in a `State`, show its `widget`, and `dispose` it.
 import 'dart:convert';
 
-import 'package:flutter/foundation.dart';
+import 'package:file_selector/file_selector.dart';
 import 'package:flutter/widgets.dart';
-import 'package:flutter_inappwebview/flutter_inappwebview.dart';
 import 'package:permission_handler/permission_handler.dart' show Permission, PermissionListActions, PermissionStatus;
 import 'package:url_launcher/url_launcher.dart';
+import 'package:webview_flutter/webview_flutter.dart';
+import 'package:webview_flutter_android/webview_flutter_android.dart';
+import 'package:webview_flutter_wkwebview/webview_flutter_wkwebview.dart';
 
-/// The permissions of the system for each resource that the page may ask for.
+/// The permission of the system for each resource that the page may ask for.
 final _permissions = {
-  PermissionResourceType.MICROPHONE: [Permission.microphone],
-  PermissionResourceType.CAMERA: [Permission.camera],
-  PermissionResourceType.CAMERA_AND_MICROPHONE: [Permission.camera, Permission.microphone],
+  WebViewPermissionResourceType.microphone: Permission.microphone,
+  WebViewPermissionResourceType.camera: Permission.camera,
 };
 
 class ChatView {
-  ChatView(String node, {required this.getToken, required this.onEvent})
+  ChatView(String node, {required this.getToken, required this.onEvent, bool isAppBound = false})
     : _pageUrl = Uri.parse('${node.replaceFirst(RegExp(r'/+$'), '')}/embed') {
     _lifecycle = AppLifecycleListener(onStateChange: (state) => _sendVisible());
+    _webView = WebViewController.fromPlatformCreationParams(_settings(isAppBound), onPermissionRequest: _askFor);
+    _load();
   }
 
   final Uri _pageUrl;
@@ -28,26 +31,12 @@ class ChatView {
   };
   final _waiting = <Map<String, Object?>>[];
   late final AppLifecycleListener _lifecycle;
-  InAppWebViewController? _page;
+  late final WebViewController _webView;
+  var _isLoaded = false;
   var _lastId = 0;
   var _isShown = true;
 
-  late final Widget widget = InAppWebView(
-    initialSettings: InAppWebViewSettings(
-      useShouldOverrideUrlLoading: true,
-      allowsInlineMediaPlayback: true,
-      mediaPlaybackRequiresUserGesture: false,
-    ),
-    onWebViewCreated: _load,
-    // Only the page may load, so nothing else can use the bridge. The page reports links as events.
-    shouldOverrideUrlLoading: (webView, action) async =>
-        '${action.request.url}' == '$_pageUrl' ? NavigationActionPolicy.ALLOW : NavigationActionPolicy.CANCEL,
-    onPermissionRequest: (webView, request) async {
-      final isGranted = request.origin.origin == _pageUrl.origin && await _askFor(request.resources);
-      final action = isGranted ? PermissionResponseAction.GRANT : PermissionResponseAction.DENY;
-      return PermissionResponse(resources: request.resources, action: action);
-    },
-  );
+  late final Widget widget = WebViewWidget(controller: _webView);
 
   void dispose() => _lifecycle.dispose();
 
@@ -68,33 +57,56 @@ class ChatView {
   /// Returns the `id` that the event "result" will have.
   int call(String method, [List<Object> args = const []]) {
     final message = {'type': 'call', 'id': ++_lastId, 'method': method, 'args': args};
-    if (_page == null) {
-      _waiting.add(message);
-    } else {
+    if (_isLoaded) {
       _send(message);
+    } else {
+      _waiting.add(message);
     }
     return _lastId;
   }
 
-  Future<void> _load(InAppWebViewController webView) async {
-    final listener = WebMessageListener(
-      jsObjectName: 'HongyanHost',
-      // On iOS, the plugin matches no rule that has a port. The origin is checked below.
-      allowedOriginRules: {defaultTargetPlatform == TargetPlatform.iOS ? '*' : _pageUrl.origin},
-      onPostMessage: (message, origin, isMainFrame, reply) {
-        if (isMainFrame && origin?.origin == _pageUrl.origin) _receive(webView, jsonDecode(message!.data));
-      },
+  PlatformWebViewControllerCreationParams _settings(bool isAppBound) {
+    if (WebViewPlatform.instance is! WebKitWebViewPlatform) return const PlatformWebViewControllerCreationParams();
+
+    return WebKitWebViewControllerCreationParams(
+      allowsInlineMediaPlayback: true,
+      mediaTypesRequiringUserAction: const {},
+      limitsNavigationsToAppBoundDomains: isAppBound,
     );
-    await webView.addWebMessageListener(listener);
-    await webView.loadUrl(urlRequest: URLRequest(url: WebUri.uri(_pageUrl)));
   }
 
-  Future<bool> _askFor(List<PermissionResourceType> resources) async {
-    if (!resources.every(_permissions.containsKey)) return false;
+  Future<void> _load() async {
+    final platform = _webView.platform;
+    if (platform is AndroidWebViewController) {
+      await platform.setMediaPlaybackRequiresUserGesture(false);
+      await platform.setOnShowFileSelector(_chooseFiles);
+    }
 
-    final needed = [for (final resource in resources) ..._permissions[resource]!];
+    await _webView.setJavaScriptMode(JavaScriptMode.unrestricted);
+    await _webView.setNavigationDelegate(NavigationDelegate(onNavigationRequest: _allowOnlyPage));
+    await _webView.addJavaScriptChannel('HongyanHost', onMessageReceived: (sent) => _receive(jsonDecode(sent.message)));
+    await _webView.loadRequest(_pageUrl);
+  }
+
+  /// The plugin does not say who sends a message or asks for the camera, so nothing else may load. The page reports
+  /// links as events.
+  NavigationDecision _allowOnlyPage(NavigationRequest request) {
+    final isPage = request.isMainFrame && request.url == '$_pageUrl';
+    return isPage ? NavigationDecision.navigate : NavigationDecision.prevent;
+  }
+
+  Future<List<String>> _chooseFiles(FileSelectorParams params) async {
+    final files = await openFiles();
+    return [for (final file in files) '${Uri.file(file.path)}'];
+  }
+
+  Future<void> _askFor(WebViewPermissionRequest request) async {
+    if (!request.types.every(_permissions.containsKey)) return request.deny();
+
+    final needed = [for (final type in request.types) _permissions[type]!];
     final statuses = await needed.request();
-    return needed.every((permission) => statuses[permission] == PermissionStatus.granted);
+    final isGranted = needed.every((permission) => statuses[permission] == PermissionStatus.granted);
+    await (isGranted ? request.grant() : request.deny());
   }
 
   void _sendVisible() {
@@ -104,16 +116,19 @@ class ChatView {
   }
 
   void _send(Map<String, Object?> message) {
+    if (!_isLoaded) return;
+
+    // The second encoding makes a string literal, so that no text of a user can become code.
     final text = jsonEncode({'v': 1, ...message});
-    _page?.callAsyncJavaScript(functionBody: 'hongyan.receive(text)', arguments: {'text': text});
+    _webView.runJavaScript('window.hongyan?.receive?.(${jsonEncode(text)})');
   }
 
-  Future<void> _receive(InAppWebViewController webView, Map<String, dynamic> message) async {
+  Future<void> _receive(Map<String, dynamic> message) async {
     switch (message['name'] ?? message['type']) {
       case 'call' when message['type'] == 'call': // not the event of that name
         await _answer(message['id']);
       case 'loaded':
-        _page = webView;
+        _isLoaded = true;
         _send({'type': 'set', 'values': _values});
         _waiting.forEach(_send);
         _waiting.clear();
