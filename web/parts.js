@@ -1,8 +1,9 @@
 /**
  * The parts of the chat that are loaded when they are first used.
  *
- * build.rs joins each with its imports into a file of its own, so a part has its own copy of those modules. Modules
- * therefore keep no state: it belongs to the `Ui` or to a service.
+ * crates/assets joins each into a file, without the modules that every script which names `parts.NAME` already has.
+ * During an upgrade, a part brings its own copies of them. Modules therefore keep no state: it belongs to the `Ui` or to
+ * a service. sw.js lists the parts that work without a network.
  */
 
 export const parts = {

@@ -20,10 +20,10 @@ const ROOT = new URL('.', worker.location.href).href;
 const PAGE = worker.registration.scope;
 const IS_EMBED = PAGE === `${ROOT}embed`;
 const FILES = IS_EMBED
-  ? ['embed.js', 'embed/boot.js', 'embed/page.css', 'sdk/chat/element.js']
-  : ['app.js', 'preload.js', 'page.css', 'logo.svg', 'sdk/chat/page.js'];
-/** The parts of parts.js that both pages can use without a network. */
-const PARTS = ['contacts', 'dialogs', 'pictures', 'attachments', 'emoji', 'recorder'];
+  ? ['embed.js', 'embed/boot.js', 'embed/page.css']
+  : ['app.js', 'preload.js', 'page.css', 'logo.svg'];
+/** The parts of parts.js that the page can use without a network. */
+const PARTS = [IS_EMBED ? 'element' : 'page', 'contacts', 'dialogs', 'pictures', 'attachments', 'emoji', 'recorder'];
 /** The files of the languages. The worker keeps those that the page has used. */
 const LANGUAGE_FILE = /sdk\/chat\/texts\/[\w-]+\.js$/;
 const CACHE_PREFIX = `hongyan ${PAGE} `;
@@ -55,7 +55,9 @@ async function install() {
   const isUsable = html.ok && (!IS_EMBED || (await html.clone().text()).includes(ASSETS));
   if (!isUsable) throw new Error('the page is missing, or has another version than its worker');
 
-  const files = [...FILES, ...PARTS.map((name) => `sdk/chat/${name}.js`), ...(await earlierLanguages())];
+  // The whole form is for a page of another version, and for a lean form that a node of another version has sent.
+  const parts = PARTS.flatMap((name) => [`sdk/chat/${name}.js`, `sdk/chat/whole/${name}.js`]);
+  const files = [...FILES, ...parts, ...(await earlierLanguages())];
   const cache = await caches.open(CACHE);
   await cache.addAll(files.map((name) => ASSETS + name));
   await cache.put(PAGE, html);

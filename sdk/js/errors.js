@@ -41,6 +41,11 @@ export class HongyanError extends Error {
     this.reason = undefined;
   }
 
+  /** A page can have several copies of this class, such as those of hongyan.js and calls.js. @param {any} value */
+  static [Symbol.hasInstance](value) {
+    return value instanceof Error && value.name === 'HongyanError';
+  }
+
   /**
    * @param {any} frame an `err` or `kick` frame
    * @returns {HongyanError}

@@ -1,12 +1,14 @@
 /** How a node serves the chat page and the SDK: compression, caching, and the addresses of earlier releases. */
 
 import assert from 'node:assert/strict';
-import { cpSync, readdirSync, readFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { get } from 'node:http';
-import { join } from 'node:path';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { after, before, test } from 'node:test';
-import { brotliDecompressSync, gunzipSync } from 'node:zlib';
+import { pathToFileURL } from 'node:url';
+import { brotliCompressSync, brotliDecompressSync, gunzipSync } from 'node:zlib';
 import { binary } from '../support/node-process.js';
 import { RealNode } from '../support/real-node.js';
 import { Machine } from './support/machine.js';
@@ -30,6 +32,63 @@ async function linked() {
   const page = String((await request('/')).body);
   return [...new Set([...page.matchAll(/ (?:href|src)="([^"]*)"/g)].map((match) => match[1]))];
 }
+
+const text = async (path) => String((await request(path)).body);
+
+/** Writes scripts, given by their paths, into an empty directory. Returns a function that imports one. */
+function install(t, scripts) {
+  const directory = mkdtempSync(join(tmpdir(), 'hongyan-scripts-'));
+  t.after(() => rmSync(directory, { recursive: true }));
+  for (const [path, code] of Object.entries({ 'package.json': '{"type": "module"}', ...scripts })) {
+    mkdirSync(dirname(join(directory, path)), { recursive: true });
+    writeFileSync(join(directory, path), code);
+  }
+  return (path) => import(pathToFileURL(join(directory, path)));
+}
+
+test('the SDK is one file of at most 50 kB, and its calls are another', async (t) => {
+  const scripts = { 'hongyan.js': await text('/sdk/hongyan.js'), 'calls.js': await text('/sdk/calls.js') };
+  const size = brotliCompressSync(scripts['hongyan.js']).length;
+  assert.ok(size <= 50_000, `${size} bytes`);
+
+  const load = install(t, scripts);
+  for (const name of Object.keys(scripts))
+    assert.deepEqual(Object.keys(await load(name)), Object.keys(await import(`../../sdk/js/${name}`)));
+
+  const { Hongyan, HongyanError } = await load('hongyan.js');
+  const { Calls } = await load('calls.js');
+  const calls = await new Hongyan({ url: node.url }).calls();
+  assert.ok(calls instanceof Calls);
+  // Node.js has no WebRTC.
+  await assert.rejects(calls.start({ kind: 1, target: 'bo' }), HongyanError);
+  assert.ok(!(new Error('other') instanceof HongyanError));
+});
+
+test('a part uses the modules of its page only if that has them, and has its version', async (t) => {
+  const page = await text('/app.js');
+  const lean = await text('/sdk/chat/page.js');
+  const modulesOf = (script) => new Set(script.match(/(?<=^modules\[')[^']+(?='\] \?\?=)/gm));
+  assert.ok(modulesOf(lean).size > 10);
+  assert.deepEqual([...modulesOf(lean).intersection(modulesOf(page))], []);
+  assert.deepEqual(modulesOf(await text('/sdk/chat/whole/page.js')).difference(modulesOf(page)), modulesOf(lean));
+
+  const [version] = /assets\/[\da-f]{16}\//.exec(page);
+  const loader = page.slice(0, page.search(/^modules\[/m));
+  const part = (built, needs) =>
+    `export const version = '${built}', needs = ['${needs}'], run = (modules) => modules.shared;`;
+  for (const [answer, expected] of [
+    [part(version, 'shared'), 'lean'],
+    [part(version, 'missing'), 'whole'],
+    [part('assets/0123456789abcdef/', 'shared'), 'whole'],
+  ]) {
+    const load = install(t, {
+      'app.js': `${loader}modules.shared = 'lean'; export default await importPart('x');`,
+      [`${version}sdk/chat/x.js`]: answer,
+      [`${version}sdk/chat/whole/x.js`]: "export default 'whole';",
+    });
+    assert.equal((await load('app.js')).default, expected);
+  }
+});
 
 test('no page can frame /embed, or keep a reference to its window', async () => {
   for (const path of ['/embed', '/embed.html']) {
@@ -124,7 +183,8 @@ test('each module and style sheet has an address of its own', async () => {
       .flatMap((folder) => readdirSync(join(root, directory, folder)).map((name) => folder + name))
       .filter(
         (name) =>
-          /\.(js|css|svg)$/.test(name) && !['app.js', 'preload.js', 'page.css', 'sw.js', 'RongIMLib.js'].includes(name),
+          /\.(js|css|svg)$/.test(name) &&
+          !['app.js', 'preload.js', 'page.css', 'sw.js', 'RongIMLib.js', 'hongyan.js', 'calls.js'].includes(name),
       );
     assert.ok(names.length > 40);
     for (const name of names)

@@ -8,10 +8,32 @@
 
 use std::collections::HashMap;
 
+/// An entry module with its imports.
+pub struct Joined {
+    /// Each module follows its imports, so the entry is the last.
+    pub modules: Vec<Definition>,
+    /// The names that the entry exports.
+    pub exports: Vec<String>,
+}
+
+/// A module as a part of a script.
+pub struct Definition {
+    pub name: String,
+    /// Adds the module to the object `modules`, unless that has it.
+    pub statement: String,
+}
+
+impl Joined {
+    /// The statements of all modules.
+    pub fn code(&self) -> String {
+        self.modules.iter().map(|module| module.statement.as_str()).collect()
+    }
+}
+
 /// Returns statements that fill the object `modules` with `entry` and its imports. `read` returns the code of
 /// a module.
 pub fn join(entry: &str, read: &dyn Fn(&str) -> Result<String, String>) -> Result<String, String> {
-    join_with(entry, read, str::to_owned)
+    Ok(join_with(entry, read, str::to_owned)?.code())
 }
 
 /// Like [`join`]. Each line that does not begin within a template literal passes through `rewrite`.
@@ -19,10 +41,11 @@ pub fn join_with(
     entry: &str,
     read: &dyn Fn(&str) -> Result<String, String>,
     rewrite: fn(&str) -> String,
-) -> Result<String, String> {
-    let mut joiner = Joiner { read, rewrite, exported: HashMap::new(), script: String::new() };
+) -> Result<Joined, String> {
+    let mut joiner = Joiner { read, rewrite, exported: HashMap::new(), modules: Vec::new() };
     joiner.add(entry)?;
-    Ok(joiner.script)
+    let exports = joiner.exported.remove(entry).flatten().unwrap_or_default();
+    Ok(Joined { modules: joiner.modules, exports })
 }
 
 struct Joiner<'a> {
@@ -30,7 +53,7 @@ struct Joiner<'a> {
     rewrite: fn(&str) -> String,
     /// The exports of each module; `None` while its imports are being joined.
     exported: HashMap<String, Option<Vec<String>>>,
-    script: String,
+    modules: Vec<Definition>,
 }
 
 /// A statement that links modules: an import, or the export of a list such as `export { a, b as c };`.
@@ -91,8 +114,9 @@ impl Joiner<'_> {
         let Module { head, body, exports } = self.translate(name, &source)?;
 
         let exported = object(&exports);
-        self.script +=
-            &format!("modules['{name}'] = (function () {{\n{head}{body}return {exported};\n}})();\n");
+        let statement =
+            format!("modules['{name}'] ??= (function () {{\n{head}{body}return {exported};\n}})();\n");
+        self.modules.push(Definition { name: name.to_owned(), statement });
         self.exported.insert(name.to_owned(), Some(exports.into_iter().map(|(outer, _)| outer).collect()));
         Ok(())
     }
@@ -277,7 +301,7 @@ fn words(code: &str) -> Vec<&str> {
     split.filter(|word| !word.is_empty()).collect()
 }
 
-fn is_name_character(character: char) -> bool {
+pub fn is_name_character(character: char) -> bool {
     character.is_ascii_alphanumeric() || character == '_' || character == '$'
 }
 

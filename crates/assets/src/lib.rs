@@ -2,7 +2,8 @@
 //! `build.rs` and `hongyan serve --assets`.
 //!
 //! Some files are joined from others. `RongIMLib.js` is one script because pages use it as soon as it has
-//! loaded, and copy it to their own sites. The chat is joined so that it loads with few round trips.
+//! loaded, and copy it to their own sites. The chat and the SDK are joined so that they load with few round
+//! trips.
 
 #[cfg(feature = "compress")]
 pub mod compress;
