@@ -9,7 +9,7 @@ import { unsentMessage } from './message.js';
 import { randomName } from './storage/locks.js';
 import { measure } from './measure.js';
 import { Session } from './session.js';
-import { Tab } from './storage/tab.js';
+import { Tab } from './tab.js';
 import { TIMING } from './timing.js';
 import { appOf, ownerOf } from './token.js';
 import { PollTransport, WsTransport, toTransportMessages } from './transports.js';

@@ -48,7 +48,7 @@
  * @property {{kind: number, target: string, id?: string, removed?: boolean}} read
  * @property {Recall} recall
  * @property {{kind: number, target: string, missed: number, since: string}} gap
- * @property {import('./api/amendments.js').Amendment} amended
+ * @property {import('./amendments.js').Amendment} amended
  * @property {Message} stream
  * @property {{user: string, online: boolean}} presence
  * @property {{kind: number, target: string, dnd?: boolean, pinned?: boolean, marked_unread?: boolean}} setting

@@ -8,7 +8,7 @@
 import { Client } from './api/client.js';
 import { Link } from './link.js';
 
-export { applyAmendment } from './api/amendments.js';
+export { applyAmendment } from './amendments.js';
 export { HongyanError } from './errors.js';
 export { VERSION } from './link.js';
 export { readNotification } from './push/notification.js';

@@ -8,11 +8,11 @@
  * Pure: time is an argument; events and settled sends go to the listener.
  */
 
-import { Amendments } from './api/amendments.js';
+import { Amendments } from './amendments.js';
 import { applyDelta } from './cursor.js';
 import { messageKey, toMessage } from './message.js';
 import { ReceivedIds } from './received-ids.js';
-import { Pieces } from './api/streams.js';
+import { Pieces } from './streams.js';
 
 /**
  * @typedef {object} Listener implemented by the session
@@ -170,7 +170,7 @@ export class Inbox {
     else if (isNew && message) this.#listener.event(own ? 'sent' : 'message', message);
   }
 
-  /** @param {import('./api/amendments.js').Amendment} amendment */
+  /** @param {import('./amendments.js').Amendment} amendment */
   #amended(amendment) {
     const news = this.#amendments.add(amendment);
     if (news) this.#listener.event('amended', news);

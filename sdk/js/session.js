@@ -25,7 +25,7 @@ import { Inbox } from './inbox.js';
 import { CHATROOM, sentMessage } from './message.js';
 import { Outbox } from './outbox.js';
 import { isStatus } from './outgoing.js';
-import { ReadMarks } from './api/read-marks.js';
+import { ReadMarks } from './read-marks.js';
 import { Renewal } from './renewal.js';
 import { Rooms } from './rooms.js';
 import { TIMING } from './timing.js';

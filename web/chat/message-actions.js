@@ -14,7 +14,7 @@ import { canWrite } from '../model/permission.js';
 import { audienceOf, referenceTo, textOf } from '../model/replies.js';
 import { messageEntries } from './moderation.js';
 import { parts } from '../parts.js';
-import { sameEmoji } from '../../sdk/js/api/amendments.js';
+import { sameEmoji } from '../../sdk/js/amendments.js';
 import { confirm } from '../view/dialogs.js';
 import { mentionable } from '../view/formatted.js';
 import { pictureSource } from '../view/media.js';

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { applyAmendment } from '../../sdk/js/api/amendments.js';
+import { applyAmendment } from '../../sdk/js/amendments.js';
 import { describe, preview } from '../model/content.js';
 import { fold } from '../model/fold.js';
 import { afterChange, findMentions, matching, mentionQuery, typedMention } from '../model/mentions.js';

@@ -21,7 +21,7 @@ import { pushSupported } from '../push/web.js';
 
 /** @typedef {import('../message.js').Message} Message */
 /** @typedef {import('../message.js').Conversation} Conversation */
-/** @typedef {import('./amendments.js').Amendment} Amendment */
+/** @typedef {import('../amendments.js').Amendment} Amendment */
 /** @typedef {{kind: number, target: string, id: string}} MessageRef a `Message`, or these fields of it */
 /** @typedef {import('../driver.js').Welcome} Welcome */
 /** @typedef {import('../events.js').Events} Events */

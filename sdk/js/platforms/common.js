@@ -1,6 +1,6 @@
 /** What the entry point of each platform exports besides its client. */
 
-export { applyAmendment } from '../api/amendments.js';
+export { applyAmendment } from '../amendments.js';
 export { HongyanError } from '../errors.js';
 export { VERSION } from '../link.js';
 export { readNotification } from '../push/notification.js';

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { until } from '../../../tests/support/wait.js';
-import { applyAmendment } from '../api/amendments.js';
+import { applyAmendment } from '../amendments.js';
 import { anyJson, CLASSES } from '../../../tests/support/any-json.js';
 import { FakePage, plain } from './support/page.js';
 import { forSeeds, seeded } from '../../../tests/support/random.js';

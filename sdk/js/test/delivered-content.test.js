@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { until } from '../../../tests/support/wait.js';
-import { applyAmendment } from '../api/amendments.js';
+import { applyAmendment } from '../amendments.js';
 import { plain } from './support/page.js';
 import { ask, rongPages } from './support/rong-pages.js';
 import { entry, SessionHarness, transmitted } from './support/session-harness.js';

@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { afterEach, beforeEach, describe, test } from 'node:test';
 import { until } from '../../../tests/support/wait.js';
 import { Hongyan } from '../hongyan.js';
-import { Tab } from '../storage/tab.js';
+import { Tab } from '../tab.js';
 import { appOf } from '../token.js';
 import { client, text } from '../../../tests/support/sdk-client.js';
 import { cursorText } from './support/cursors.js';

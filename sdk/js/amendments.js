@@ -8,9 +8,9 @@
  * Pure: no clock, no I/O.
  */
 
-import { messageKey } from '../message.js';
+import { messageKey } from './message.js';
 
-/** @typedef {import('../message.js').Message} Message */
+/** @typedef {import('./message.js').Message} Message */
 
 /**
  * @typedef {object} Amendment

@@ -6,14 +6,14 @@
  * Invariant: a tab writes the state of a device only while it holds the lock of its name.
  */
 
-import { mergeCursors } from '../cursor.js';
-import { DeviceNames } from '../device.js';
-import { heldUntil, randomName, webLocks } from './locks.js';
-import { Overflow } from './overflow.js';
-import { Store, browserStorage, memoryStorage } from '../storage.js';
-import { UnsentStore } from './unsent.js';
+import { mergeCursors } from './cursor.js';
+import { DeviceNames } from './device.js';
+import { heldUntil, randomName, webLocks } from './storage/locks.js';
+import { Overflow } from './storage/overflow.js';
+import { Store, browserStorage, memoryStorage } from './storage.js';
+import { UnsentStore } from './storage/unsent.js';
 
-/** @typedef {{sends: import('./unsent.js').Send[], lost: any[]}} Unsent see `UnsentStore.load` */
+/** @typedef {{sends: import('./storage/unsent.js').Send[], lost: any[]}} Unsent see `UnsentStore.load` */
 
 export class Tab {
   /** The device name; empty before the first `claim`. */
@@ -30,7 +30,7 @@ export class Tab {
   #updated = null;
 
   /**
-   * @param {{url: string, device?: string, storage?: import('../storage.js').StorageLike}} options
+   * @param {{url: string, device?: string, storage?: import('./storage.js').StorageLike}} options
    * @param {() => void} saveAgain is called if the unsent messages have to be saved again
    */
   constructor({ url, device, storage }, saveAgain) {
@@ -103,7 +103,7 @@ export class Tab {
     return merged;
   }
 
-  /** @param {string} user @param {import('./unsent.js').Send[]} sends @returns {string[]} see `UnsentStore.save` */
+  /** @param {string} user @param {import('./storage/unsent.js').Send[]} sends @returns {string[]} see `UnsentStore.save` */
   saveUnsent(user, sends) {
     // Other tabs find the messages of a closed one by its name.
     if (sends.length > 0 && !this.#fixedName) this.store.addDevice(this.device, /** always */ true);

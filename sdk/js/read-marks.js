@@ -8,7 +8,7 @@
  * Pure: time is an argument.
  */
 
-import { changesSince } from '../cursor.js';
+import { changesSince } from './cursor.js';
 
 /** Conversations whose last mark is remembered. The others get a complete cursor. */
 const MAX_CONVERSATIONS = 64;
