@@ -22,7 +22,7 @@ const NAMED_REACTORS = 1000;
 const RENEWED_MEMBERS = 300;
 
 export class Actions {
-  /** @param {import('./page.js').Page} page with its services */
+  /** @param {import('./chat/assembly.js').Page} page with its services */
   constructor(page) {
     this.page = page;
     this.ui = page.ui;

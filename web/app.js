@@ -40,7 +40,7 @@ const MAX_PAUSE = 60_000;
 let current = null;
 /** @type {Link | null} */
 let link = null;
-/** The chat of that login, and whether it is visible. @type {import('./page.js').Page | null} */
+/** The chat of that login, and whether it is visible. @type {import('./chat/assembly.js').Page | null} */
 let page = null;
 let isShown = false;
 /** Whether the chat has had a session and its list. Until then, it can be a snapshot. */

@@ -7,7 +7,7 @@
  */
 
 export const parts = {
-  page: () => import('./page.js'),
+  page: () => import('./chat/assembly.js'),
   element: () => import('./element/interface.js'),
   dialogs: () => import('./view/rare-dialogs.js'),
   search: () => import('./view/search.js'),

@@ -21,7 +21,7 @@ export class Calling {
   #isStopped = false;
   #cancelAlarm = () => {};
 
-  /** @param {import('../page.js').Page} page */
+  /** @param {import('./assembly.js').Page} page */
   constructor(page) {
     this.page = page;
   }

@@ -33,7 +33,7 @@ export class Contacts {
   #bars;
 
   /**
-   * @param {import('../page.js').Page} page it is visible
+   * @param {import('./assembly.js').Page} page it is visible
    * @param {Borrowed} borrowed
    */
   constructor(page, { usersIn, markedPreview }) {

@@ -23,7 +23,7 @@ import { previewIn } from '../view/preview.js';
 
 /** @typedef {import('../model/types.js').Item} Item */
 
-/** @param {import('../page.js').Page} page @returns {import('../view/message.js').MessageActions} */
+/** @param {import('./assembly.js').Page} page @returns {import('../view/message.js').MessageActions} */
 export function messageActions(page) {
   const { ui, client, store, chat, uploads, actions, unconfirmed } = page;
   const { t, toast, explain } = ui;
@@ -154,7 +154,7 @@ export function messageActions(page) {
 
 /**
  * Shows a photo or a video in full size, among the others of its conversation.
- * @param {import('../page.js').Page} page
+ * @param {import('./assembly.js').Page} page
  * @param {Item} chosen
  */
 function openViewer(page, chosen) {

@@ -7,7 +7,7 @@ import { isNotice } from '../model/content.js';
 import { keyOf, KIND } from '../model/conversation.js';
 import { parts } from '../parts.js';
 
-/** @typedef {import('../page.js').Page} Page */
+/** @typedef {import('./assembly.js').Page} Page */
 /** @typedef {import('../view/menu.js').Action} Action */
 /** @typedef {Awaited<ReturnType<typeof parts.moderation>>} Dialogs */
 

@@ -7,7 +7,7 @@ import { smallestUlid, ulidTime } from '../../sdk/js/ulid.js';
 import { keyOf, parseKey } from '../model/conversation.js';
 import { isGone, withoutQuote } from '../model/replies.js';
 
-/** @param {import('../page.js').Page} page */
+/** @param {import('./assembly.js').Page} page */
 export function withdrawQuotes(page) {
   const { client, store, ui } = page;
 

@@ -12,7 +12,7 @@ export class Reading {
   /** Whether the lower edge of the messages is in the window. The page around an element can push it out. */
   #showsEdge = false;
 
-  /** @param {import('../page.js').Page} page */
+  /** @param {import('./assembly.js').Page} page */
   constructor(page) {
     this.page = page;
   }

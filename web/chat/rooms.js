@@ -5,7 +5,7 @@
 
 import { keyOf, KIND, parseKey } from '../model/conversation.js';
 
-/** @typedef {import('../page.js').Page} Page */
+/** @typedef {import('./assembly.js').Page} Page */
 
 /** @param {Page} page @param {string} target */
 const nameOf = ({ store }, target) => store.people.peer({ kind: KIND.room, target }).name;

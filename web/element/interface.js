@@ -11,7 +11,7 @@ import { readNotification } from '../../sdk/js/push/notification.js';
 import { code } from '../base/errors.js';
 import { layersOf } from '../chat/layers.js';
 import { keyOf, KIND, parseKey } from '../model/conversation.js';
-import { Page } from '../page.js';
+import { Page } from '../chat/assembly.js';
 import { parts } from '../parts.js';
 import { explainOutside, leaveWhenSent } from '../chat/rooms.js';
 import { refreshOrDropCached } from '../service/cached.js';
@@ -42,7 +42,7 @@ import { warn } from './warn.js';
  * @property {() => boolean} hearsPerson whether the page is known to listen to the event `person`
  * @property {(e: unknown) => void} pushFailed
  * @property {() => void} navigated `canGoBack` may have changed
- * @property {Pick<import('../page.js').Host, 'connected' | 'user' | 'prefetch' | 'keeping' | 'visibility'
+ * @property {Pick<import('../chat/assembly.js').Host, 'connected' | 'user' | 'prefetch' | 'keeping' | 'visibility'
  *   | 'isVisible' | 'reveal' | 'drawn' | 'renew' | 'renewToken' | 'roomEnded'
  *   | 'roomAdmits' | 'joinPage' | 'callChanged' | 'canRing'>} host
  */

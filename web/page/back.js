@@ -14,7 +14,7 @@ export class Back {
   /** Resolves `settled`. It is set while this class moves through the history. @type {(() => void) | null} */
   #arrived = null;
 
-  /** @param {import('../view/ui.js').Ui} ui @param {() => import('../page.js').Page | null} page */
+  /** @param {import('../view/ui.js').Ui} ui @param {() => import('../chat/assembly.js').Page | null} page */
   constructor(ui, page) {
     this.ui = ui;
     this.page = page;

@@ -14,7 +14,7 @@ const READ_WAIT = 800;
 /** How long the recall of a message is watched for, ms. It outlasts the announcement. */
 const RECALL_WAIT = 30_000;
 
-/** @param {import('../page.js').Page} page */
+/** @param {import('../chat/assembly.js').Page} page */
 export function announceArrivals(page) {
   page.chat.addEventListener('arrived', (e) => {
     const { message, key } = /** @type {CustomEvent} */ (e).detail;
@@ -39,7 +39,7 @@ function recallOf(ui, id) {
 }
 
 /**
- * @param {import('../page.js').Page} page
+ * @param {import('../chat/assembly.js').Page} page
  * @param {import('../model/types.js').Message} m
  * @param {string} key
  * @param {AbortSignal} recalled
@@ -70,7 +70,7 @@ async function announce(page, m, key, recalled) {
 
 /**
  * Shows the newest message of a conversation, unless that was read meanwhile.
- * @param {import('../page.js').Page} page
+ * @param {import('../chat/assembly.js').Page} page
  * @param {import('../model/types.js').Conversation} c
  */
 function notify(page, c) {

@@ -10,7 +10,7 @@ import { h, setText } from './dom.js';
 import { previewIn } from './preview.js';
 import { reactionLabel } from './thread/reactions.js';
 
-/** @typedef {import('../page.js').Page} Page */
+/** @typedef {import('../chat/assembly.js').Page} Page */
 /** @typedef {import('./ui.js').Ui} Ui */
 /** @typedef {import('../model/types.js').Item} Item */
 /** @typedef {import('../model/types.js').Conversation} Conversation */

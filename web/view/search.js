@@ -13,7 +13,7 @@ import { audienceMark } from './preview.js';
 import { fullName } from './thread/subject.js';
 
 /** @typedef {import('../model/types.js').Message} Message */
-/** @typedef {import('../page.js').Page} Page */
+/** @typedef {import('../chat/assembly.js').Page} Page */
 /**
  * `key` names a conversation, and `from` a sender. `since` and `until` are values of date fields. '': not set.
  * @typedef {{text: string, key: string, from: string, since: string, until: string}} Filters

@@ -42,7 +42,7 @@ export class CallView {
   /** The blocked users at the last drawing. */
   #blocked;
 
-  /** @param {import('../../page.js').Page} page @param {() => void} stopPlayer stops a voice message */
+  /** @param {import('../../chat/assembly.js').Page} page @param {() => void} stopPlayer stops a voice message */
   constructor(page, stopPlayer) {
     this.#page = page;
     this.#stopPlayer = stopPlayer;

@@ -2,50 +2,50 @@
  * The chat after the login, in the page and in the element: connects the services with the views, and renders what has changed.
  */
 
-import { Client } from '../sdk/js/api/client.js';
-import { Actions } from './actions.js';
-import { Calling } from './chat/calling.js';
-import { distinctId } from './format.js';
-import { messageActions } from './chat/message-actions.js';
-import { usersIn } from './model/content.js';
-import { keyOf, KIND, parseKey } from './model/conversation.js';
-import { Rights } from './model/rights.js';
-import { Store } from './model/store.js';
-import { parts } from './parts.js';
-import { withdrawQuotes } from './chat/quotes.js';
-import { Reading } from './chat/reading.js';
-import { followRooms, leaveWhenSent } from './chat/rooms.js';
-import { Alerts } from './service/alerts.js';
-import { Changes } from './service/changes.js';
-import { Chat } from './service/chat.js';
-import { Connection, ping } from './service/connection.js';
-import { Groups } from './service/groups.js';
-import { Memory } from './service/memory.js';
-import { Names } from './service/names.js';
-import { Presence } from './service/presence.js';
-import { Profile } from './service/profile.js';
-import { Rooms } from './service/rooms.js';
-import { Search } from './service/search.js';
-import { shareDrafts } from './service/shared-drafts.js';
-import { Sync } from './service/sync.js';
-import { Unconfirmed } from './service/unconfirmed.js';
-import { Uploads } from './service/uploads.js';
-import { announceArrivals } from './view/arrivals.js';
-import { Banner } from './view/banner.js';
-import { Composer } from './view/composer.js';
-import { fill, setText } from './view/dom.js';
-import { drawHeader } from './view/header.js';
-import { layout } from './view/layout.js';
-import { ListView } from './view/list.js';
-import { openMenu } from './view/menu.js';
-import { followPersonLinks } from './view/person-link.js';
-import { player } from './view/media/player.js';
-import { markedPreview, thumbnailOf } from './view/preview.js';
-import { drawRestriction } from './view/composer/restriction.js';
-import { SettingsView } from './view/settings.js';
-import { SlowMode } from './view/composer/slow-mode.js';
-import { ThreadView } from './view/thread.js';
-import { Visibility } from './base/visibility.js';
+import { Client } from '../../sdk/js/api/client.js';
+import { Actions } from '../actions.js';
+import { Calling } from './calling.js';
+import { distinctId } from '../format.js';
+import { messageActions } from './message-actions.js';
+import { usersIn } from '../model/content.js';
+import { keyOf, KIND, parseKey } from '../model/conversation.js';
+import { Rights } from '../model/rights.js';
+import { Store } from '../model/store.js';
+import { parts } from '../parts.js';
+import { withdrawQuotes } from './quotes.js';
+import { Reading } from './reading.js';
+import { followRooms, leaveWhenSent } from './rooms.js';
+import { Alerts } from '../service/alerts.js';
+import { Changes } from '../service/changes.js';
+import { Chat } from '../service/chat.js';
+import { Connection, ping } from '../service/connection.js';
+import { Groups } from '../service/groups.js';
+import { Memory } from '../service/memory.js';
+import { Names } from '../service/names.js';
+import { Presence } from '../service/presence.js';
+import { Profile } from '../service/profile.js';
+import { Rooms } from '../service/rooms.js';
+import { Search } from '../service/search.js';
+import { shareDrafts } from '../service/shared-drafts.js';
+import { Sync } from '../service/sync.js';
+import { Unconfirmed } from '../service/unconfirmed.js';
+import { Uploads } from '../service/uploads.js';
+import { announceArrivals } from '../view/arrivals.js';
+import { Banner } from '../view/banner.js';
+import { Composer } from '../view/composer.js';
+import { fill, setText } from '../view/dom.js';
+import { drawHeader } from '../view/header.js';
+import { layout } from '../view/layout.js';
+import { ListView } from '../view/list.js';
+import { openMenu } from '../view/menu.js';
+import { followPersonLinks } from '../view/person-link.js';
+import { player } from '../view/media/player.js';
+import { markedPreview, thumbnailOf } from '../view/preview.js';
+import { drawRestriction } from '../view/composer/restriction.js';
+import { SettingsView } from '../view/settings.js';
+import { SlowMode } from '../view/composer/slow-mode.js';
+import { ThreadView } from '../view/thread.js';
+import { Visibility } from '../base/visibility.js';
 
 /**
  * What differs between the page and the element. Window title, history and login belong to the host.
@@ -54,17 +54,17 @@ import { Visibility } from './base/visibility.js';
  * @property {Promise<{user: string, name: string, portrait: string}>} connected rejects if the server refuses the token
  * @property {string} [user] whose snapshot is shown until then
  * @property {{take: (frame: any) => Promise<any> | undefined, drop: () => void}} [prefetch] answers that the host has requested in advance
- * @property {import('./service/stored.js').Keeping} keeping
- * @property {import('./service/alerts.js').Notifying} notifying
+ * @property {import('../service/stored.js').Keeping} keeping
+ * @property {import('../service/alerts.js').Notifying} notifying
  * @property {string} logo its address, or ''
  * @property {Visibility} [visibility] default: that of the document
  * @property {() => boolean} isVisible whether the chat is on the screen, if its tab is
  * @property {() => boolean} [canRing] whether the user could answer a call here; default: true
  * @property {() => void} reveal the user has clicked a notification, or a call begins
- * @property {(call: {state: import('./element/types.js').CallState, video: boolean, key: string}) => void} callChanged
+ * @property {(call: {state: import('../element/types.js').CallState, video: boolean, key: string}) => void} callChanged
  * @property {(unread: number | null, open: string) => void} drawn gets the unread messages, if they are known, and the key of the open conversation
- * @property {(() => Promise<(import('./model/types.js').Person & {online: boolean})[]>) | undefined} [everybody] lists all users
- * @property {import('./service/names.js').Supply} [supply]
+ * @property {(() => Promise<(import('../model/types.js').Person & {online: boolean})[]>) | undefined} [everybody] lists all users
+ * @property {import('../service/names.js').Supply} [supply]
  * @property {() => Promise<boolean>} [renew] connects with a new token, if there is one
  * @property {() => Promise<boolean>} [renewToken] continues the session with a newer token, if there is one
  * @property {(reason: string) => void} [roomEnded] the user is no longer in the chatroom that is the only conversation
@@ -90,22 +90,22 @@ export class Page {
   #wanted = '';
   /** Parts of the store that have changed since the last rendering. @type {Set<string>} */
   #stale = new Set();
-  /** @type {import('./view/search.js').SearchView | undefined} */
+  /** @type {import('../view/search.js').SearchView | undefined} */
   #searchView;
-  /** Loaded only if the app has contacts. @type {import('./chat/contacts.js').Contacts | undefined} */
+  /** Loaded only if the app has contacts. @type {import('./contacts.js').Contacts | undefined} */
   contacts;
   /** What the last session has said about contacts, as JSON. */
   #contactSettings = '';
 
   /**
-   * @param {import('./view/ui.js').Ui} ui
-   * @param {import('../sdk/js/link.js').Link} link
+   * @param {import('../view/ui.js').Ui} ui
+   * @param {import('../../sdk/js/link.js').Link} link
    * @param {Host} host
    */
   constructor(ui, link, host) {
     const { store } = this;
     this.sdk = new Client(link, { prefetched: (frame) => host.prefetch?.take(frame) });
-    const client = /** @type {import('./model/types.js').Client} */ (/** @type {unknown} */ (this.sdk));
+    const client = /** @type {import('../model/types.js').Client} */ (/** @type {unknown} */ (this.sdk));
     this.ui = ui;
     this.client = client;
     this.host = host;
@@ -168,7 +168,7 @@ export class Page {
     return this.sdk.contacts.settings !== null && this.ui.has('contacts');
   }
 
-  /** @param {(contacts: import('./chat/contacts.js').Contacts) => unknown} use is called when their code is loaded */
+  /** @param {(contacts: import('./contacts.js').Contacts) => unknown} use is called when their code is loaded */
   withContacts(use) {
     return this.ui.attempt(this.#loadContacts().then(use));
   }
@@ -288,7 +288,7 @@ export class Page {
     this.alerts.withdraw(() => true);
   }
 
-  /** Sends a message to the open conversation, and scrolls to it. @param {string} type @param {object} content @param {import('../sdk/js/message.js').SendOptions} [options] */
+  /** Sends a message to the open conversation, and scrolls to it. @param {string} type @param {object} content @param {import('../../sdk/js/message.js').SendOptions} [options] */
   send(type, content, options) {
     this.thread?.follow();
     this.chat.send(type, content, this.store.open, options);
@@ -584,7 +584,7 @@ export class Page {
     return ui.attempt(loading.then((loaded) => moves === this.moves && c?.draft === draft && ui.dialogs.length <= depth && open(loaded)));
   }
 
-  /** Opens the conversation of a message at its place. @param {import('./model/types.js').Message} m */
+  /** Opens the conversation of a message at its place. @param {import('../model/types.js').Message} m */
   openAt(m) {
     this.open(this.actions.conversation(keyOf(m.kind, m.target)).key, 'log', true);
     this.show(m.id, this.ui.t('search.gone'));
