@@ -22,6 +22,9 @@ const NAMED_REACTORS = 1000;
 const RENEWED_MEMBERS = 300;
 
 export class Actions {
+  /** @type {import('./view/search.js').SearchView | undefined} */
+  #searchView;
+
   /** @param {import('./chat/assembly.js').Page} page with its services */
   constructor(page) {
     this.page = page;
@@ -36,17 +39,27 @@ export class Actions {
 
   /** Loads the dialogs, and opens one. @param {(dialogs: Awaited<ReturnType<typeof parts.dialogs>>) => unknown} open */
   withDialogs(open) {
-    return this.page.whenLoaded(parts.dialogs(), open);
+    return this.page.navigation.whenLoaded(parts.dialogs(), open);
   }
 
   /** Loads the dialogs about contacts, and opens one. @param {(views: import('./chat/contacts.js').Views, contacts: import('./chat/contacts.js').Contacts) => unknown} open */
   #contactsDialog(open) {
-    return this.page.withContacts((contacts) => contacts.open((views) => open(views, contacts)));
+    return this.page.contacts.use((contacts) => contacts.open((views) => open(views, contacts)));
+  }
+
+  async loadSearch() {
+    const { SearchView } = await parts.search();
+    return (this.#searchView ??= new SearchView(this.page));
+  }
+
+  /** Opens the dialog of the search. @param {{text?: string, key?: string}} start */
+  searchMessages(start) {
+    this.page.navigation.whenLoaded(this.loadSearch(), (view) => view.open(start));
   }
 
   /** Shows a user's card. @param {string} user @param {string} [key] the conversation in which the user appears */
   card(user, key) {
-    this.page.withContacts((contacts) => contacts.card(user, key));
+    this.page.contacts.use((contacts) => contacts.card(user, key));
   }
 
   /**
@@ -56,7 +69,7 @@ export class Actions {
    * @param {string} key the conversation in which the person appears
    * @param {() => unknown} [otherwise] what the chat does; default: it shows the card, if there are cards
    */
-  person(user, key, otherwise = () => this.page.hasContacts && this.card(user, key)) {
+  person(user, key, otherwise = () => this.page.contacts.isOffered && this.card(user, key)) {
     if (!this.ui.site.personClicked?.(user, key)) otherwise();
   }
 
@@ -73,7 +86,7 @@ export class Actions {
   /** What the menu of the settings has about contacts. @returns {import('./view/menu.js').Action[]} */
   ownCard() {
     const run = () => this.#contactsDialog((views, contacts) => views.editCard(contacts));
-    return this.page.hasContacts && this.store.rights.grants('profile') ? [{ label: this.ui.t('card.own'), icon: 'eye', run }] : [];
+    return this.page.contacts.isOffered && this.store.rights.grants('profile') ? [{ label: this.ui.t('card.own'), icon: 'eye', run }] : [];
   }
 
   // ---- starting conversations ----
@@ -96,7 +109,7 @@ export class Actions {
       hint: () => this.ui.t(everybody ? 'new.nobody' : this.search.idsOnly || this.store.rights.forbids('lookup') ? 'new.search.id' : 'new.search'),
       idsOnly: () => this.search.idsOnly,
       incomplete: () => this.search.incomplete,
-      friends: async () => (this.page.sdk.contacts.settings?.friends_only ? this.page.contacts?.friends.ids() : undefined),
+      friends: async () => (this.page.sdk.contacts.settings?.friends_only ? this.page.contacts.loaded?.friends.ids() : undefined),
     };
   }
 
@@ -139,7 +152,7 @@ export class Actions {
   create() {
     const { ui, page, store: { people, rights } } = this;
     const mayWrite = (/** @type {string} */ target) => rights.mayWrite({ kind: KIND.private, target });
-    const mayJoin = page.hasContacts && rights.mayJoinGroups;
+    const mayJoin = page.contacts.isOffered && rights.mayJoinGroups;
     const isHosted = mayJoin && page.sdk.contacts.settings?.create_groups;
     this.withDialogs((dialogs) => dialogs.newChat(ui, rights.mayFindPeople ? this.#source : null, {
       write: (user) => this.write(user),
@@ -149,7 +162,7 @@ export class Actions {
         if (isHosted) return this.#contactsDialog((views, contacts) => views.newGroup(contacts));
         return dialogs.newGroup(ui, this.#source, people, async (name, users) => {
           const key = await this.groups.create(name, users);
-          return () => page.open(key, 'field');
+          return () => page.navigation.open(key, 'field');
         });
       },
       groups: () => dialogs.myGroups(ui, this.#myGroups(), (key) => this.start(key)),
@@ -157,7 +170,7 @@ export class Actions {
       room: !rights.mayEnterRooms ? undefined : () => dialogs.joinRoom(ui, rights, {
         join: async (name) => {
           const key = await this.rooms.join(name);
-          return () => page.open(key, 'field');
+          return () => page.navigation.open(key, 'field');
         },
         whyOutside: (name, cause) => explainOutside(page, name, cause)?.text,
       }),
@@ -172,7 +185,7 @@ export class Actions {
   /** Opens a conversation, and adds it to the list. @param {string} key */
   start(key) {
     if (!this.conversation(key).last) this.store.touch(key, Date.now());
-    this.page.open(key, 'field');
+    this.page.navigation.open(key, 'field');
   }
 
   /** Creates the conversation in the store if it is not there. @param {string} key */
@@ -201,11 +214,11 @@ export class Actions {
     const key = keyOf(item.kind, item.target);
     const { people } = this.store;
     const load = async () => {
-      await Promise.all([this.chat.loadReaders(item), this.groups.loadMembers(key)]);
+      await Promise.all([this.chat.marks.loadReaders(item), this.groups.loadMembers(key)]);
       await this.groups.loadManyMembers(key);
       await this.names.load(item.readers?.users ?? []);
     };
-    this.page.whenLoaded(Promise.all([parts.dialogs(), load()]), ([{ showReaders }]) => {
+    this.page.navigation.whenLoaded(Promise.all([parts.dialogs(), load()]), ([{ showReaders }]) => {
       const readers = item.readers ?? { users: [], total: 0 };
       const others = (people.group(key)?.users ?? []).filter((id) => id !== people.me.id && !readers.users.includes(id));
       showReaders(this.ui, people, readers, others);
@@ -215,7 +228,7 @@ export class Actions {
   /** Shows who has reacted to a message. @param {import('./model/types.js').Item} item */
   reactors({ reactions = [] }) {
     const named = this.names.load(reactions.flatMap(({ users }) => users).slice(0, NAMED_REACTORS));
-    this.page.whenLoaded(Promise.all([parts.dialogs(), named]), ([{ showReactors }]) => showReactors(this.ui, this.store.people, reactions));
+    this.page.navigation.whenLoaded(Promise.all([parts.dialogs(), named]), ([{ showReactors }]) => showReactors(this.ui, this.store.people, reactions));
   }
 
   /** Shows the members and settings of a group or chatroom. @param {string} key */
@@ -226,7 +239,7 @@ export class Actions {
     this.names.renewUsers(this.store.people.group(key)?.users.slice(0, RENEWED_MEMBERS) ?? []);
     if (c.kind !== KIND.group || !page.sdk.contacts.settings) return this.#plainInfo(c);
     const hosted = (/** @type {import('./chat/contacts.js').Contacts} */ contacts) => Promise.resolve(this.store.people.group(key)?.hosted ?? contacts.hosted.get(key));
-    page.withContacts((contacts) => page.whenLoaded(hosted(contacts), (group) => (group ? contacts.open((views) => views.showPanel(contacts, key)) : this.#plainInfo(c))));
+    page.contacts.use((contacts) => page.navigation.whenLoaded(hosted(contacts), (group) => (group ? contacts.open((views) => views.showPanel(contacts, key)) : this.#plainInfo(c))));
   }
 
   /** The dialog of a conversation without an owner. @param {Conversation} c */
@@ -237,12 +250,12 @@ export class Actions {
       load: (options) => (c.kind === KIND.room ? rooms.loadMembers(c.target).then((users) => this.names.load(users)) : groups.loadMembers(key, options)),
       rename: (name) => groups.change(key, { name }),
       setOpen: (open) => groups.change(key, { open }),
-      setSettings: (settings) => this.chat.setSettings(key, settings),
+      setSettings: (settings) => this.chat.settings.setSettings(key, settings),
       add: () => addMembers(ui, this.#source, new Set(this.store.people.group(key)?.users), (users) => groups.add(key, users)),
       remove: (user) => groups.remove(key, user),
       leave: () => this.#leave(c),
-      write: this.page.only || !ui.has('new-chat') ? null : (user) => this.write(user),
-      card: this.page.hasContacts ? (user) => this.card(user) : null,
+      write: this.page.store.only || !ui.has('new-chat') ? null : (user) => this.write(user),
+      card: this.page.contacts.isOffered ? (user) => this.card(user) : null,
       person: (user, otherwise) => this.person(user, key, otherwise),
       penalties: (user) => this.penalties({ place: c, user }),
     }));
@@ -257,7 +270,8 @@ export class Actions {
 
   /** The menu of a conversation. @param {string} key @returns {import('./view/menu.js').Action[]} */
   options(key) {
-    const { ui, store, chat, page: { only } } = this;
+    const { ui, store, chat } = this;
+    const { only } = store;
     const { t } = ui;
     const c = store.conversations.get(key);
     if (!c || !ui.has('options')) return [];
@@ -266,17 +280,17 @@ export class Actions {
     const person = partner || store.people.formerPartner(c);
     const reports = person ? this.reports(person) : [];
     const isAbsent = store.people.isProposed(key) || store.isRemoved(c) || store.people.isUnavailable(c);
-    if (isAbsent) return [...actions, ...(this.page.settings?.alertActions() ?? []), ...reports];
+    if (isAbsent) return [...actions, ...(this.page.views.settings?.alertActions() ?? []), ...reports];
     if (hasInfo(store, c)) actions.push({ label: t(c.kind === KIND.room ? 'room.info' : 'group.info'), icon: 'info', run: () => this.info(key) });
-    if (hasCard(store, c) && this.page.hasContacts) actions.push({ label: t('card'), icon: 'person', run: () => this.card(partner) });
-    if (this.search.hasMessages && ui.has('search')) actions.push({ label: t('search.title'), icon: 'search', run: () => this.page.searchMessages({ key }) });
+    if (hasCard(store, c) && this.page.contacts.isOffered) actions.push({ label: t('card'), icon: 'person', run: () => this.card(partner) });
+    if (this.search.hasMessages && ui.has('search')) actions.push({ label: t('search.title'), icon: 'search', run: () => this.searchMessages({ key }) });
     actions.push({ label: t('gallery.title'), icon: 'image', run: () => this.#gallery(c) });
-    if (only) actions.push(...(this.page.settings?.alertActions() ?? []));
+    if (only) actions.push(...(this.page.views.settings?.alertActions() ?? []));
     actions.push(...conversationEntries(this.page, c));
     if (c.kind === KIND.room) return only ? actions : [...actions, { label: t('room.leave'), icon: 'logout', danger: true, run: () => this.#leave(c) }];
     if (!only && c.last && !c.isUnlisted && !c.unread && !c.isMarkedUnread) actions.push({ label: t('list.mark'), icon: 'chat', run: () => this.#change(this.#markUnread(key)) });
-    if (!only) actions.push({ label: t(c.pinned ? 'setting.unpin' : 'setting.pin'), icon: 'pushpin', run: () => this.#change(chat.setSettings(key, { pinned: !c.pinned })) });
-    actions.push({ label: t(c.dnd ? 'setting.unmute' : 'setting.mute'), icon: c.dnd ? 'bell' : 'mute', run: () => this.#change(chat.setSettings(key, { dnd: !c.dnd })) });
+    if (!only) actions.push({ label: t(c.pinned ? 'setting.unpin' : 'setting.pin'), icon: 'pushpin', run: () => this.#change(chat.settings.setSettings(key, { pinned: !c.pinned })) });
+    actions.push({ label: t(c.dnd ? 'setting.unmute' : 'setting.mute'), icon: c.dnd ? 'bell' : 'mute', run: () => this.#change(chat.settings.setSettings(key, { dnd: !c.dnd })) });
     if (hasCard(store, c) && store.rights.mayBlock) {
       const blocked = store.people.blocked.has(partner);
       const label = blocked ? t('thread.unblock') : t('thread.block', { name: store.people.name(partner) });
@@ -297,18 +311,18 @@ export class Actions {
 
   /** The open conversation closes, because the user wants to come back to it. @param {string} key */
   async #markUnread(key) {
-    await this.chat.markUnread(key);
-    if (this.store.open === key) this.page.close();
+    await this.chat.settings.markUnread(key);
+    if (this.store.open === key) this.page.navigation.close();
   }
 
   /** @param {string} key */
   #leaveHosted(key) {
-    this.#contactsDialog((views, contacts) => this.page.whenLoaded(contacts.hosted.get(key), (group) => group && views.leaveGroup(contacts, group)));
+    this.#contactsDialog((views, contacts) => this.page.navigation.whenLoaded(contacts.hosted.get(key), (group) => group && views.leaveGroup(contacts, group)));
   }
 
   /** @param {Conversation} c */
   #gallery(c) {
-    this.page.whenLoaded(parts.pictures(), ({ Gallery }) => new Gallery(this.ui, async (types, before) => {
+    this.page.navigation.whenLoaded(parts.pictures(), ({ Gallery }) => new Gallery(this.ui, async (types, before) => {
       const page = await this.search.ofTypes(c, types, before);
       await this.names.load(page.messages.map((m) => m.from));
       return page;
@@ -338,7 +352,7 @@ export class Actions {
     const wasOpen = store.open === key;
     page.memory.setDraft(key, '');
     await this.#change(remove());
-    if (wasOpen && !store.open && !page.close()) page.open(this.conversation(key).key);
+    if (wasOpen && !store.open && !page.navigation.close()) page.navigation.open(this.conversation(key).key);
   }
 
   /** @param {string} key */
@@ -348,8 +362,8 @@ export class Actions {
     if (c.kind === KIND.room) return this.#leave(c);
     const wasOpen = this.store.open === key;
     this.page.memory.setDraft(key, '');
-    await this.#change(this.chat.removeConversation(key).then(() => this.ui.toast(this.ui.t('list.removed'))));
-    if (wasOpen && !this.store.open) this.page.close();
+    await this.#change(this.chat.settings.removeConversation(key).then(() => this.ui.toast(this.ui.t('list.removed'))));
+    if (wasOpen && !this.store.open) this.page.navigation.close();
   }
 
   /** @param {string} user @param {boolean} blocked */
@@ -357,6 +371,6 @@ export class Actions {
     const { t } = this.ui;
     const name = this.store.people.name(user);
     if (blocked && !(await confirm(this.ui, t('thread.block.confirm', { name }), t('thread.block', { name })))) return;
-    await this.#change(this.chat.setBlocked(user, blocked));
+    await this.#change(this.chat.settings.setBlocked(user, blocked));
   }
 }

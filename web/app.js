@@ -264,7 +264,7 @@ function followJoinLink() {
   login.render();
   const wanted = isStarted && current && takeJoinLink();
   if (!wanted || !page) return;
-  if (page.hasContacts) page.withContacts((contacts) => contacts.join(wanted));
+  if (page.contacts.isOffered) page.contacts.use((contacts) => contacts.join(wanted));
   else toast(errorText('not_supported'));
 }
 

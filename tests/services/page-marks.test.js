@@ -24,7 +24,7 @@ async function pageOf(t, userId, device = 'page') {
 async function read(page, key) {
   openIn(page, key);
   await until(() => page.store.thread(key).loaded);
-  page.chat.markRead();
+  page.chat.marks.markRead();
 }
 
 test('a mark reaches all devices, stays in a chat that is open there, and ends when a chat is opened', async (t) => {
@@ -35,10 +35,10 @@ test('a mark reaches all devices, stays in a chat that is open there, and ends w
   await read(phone, '1:bo');
   await until(() => desk.store.conversations.has('1:bo') && desk.store.unread === 0);
 
-  await desk.chat.markUnread('1:bo');
+  await desk.chat.settings.markUnread('1:bo');
   // A slow answer from before the read can bring the count back for a moment.
   await until(() => isMarked(phone) && phone.store.conversations.get('1:bo').unread === 0);
-  phone.chat.markRead();
+  phone.chat.marks.markRead();
   assert.equal(isMarked(phone), true);
   assert.equal(isMarked(await pageOf(t, 'ann', 'tablet')), true);
 
@@ -59,7 +59,7 @@ test('a mark stays in an open chat if an answer has it before its event arrives'
     await gil.chat.list.loadOne('1:hal');
     return gil.store.conversations.get('1:hal').isMarkedUnread;
   });
-  assert.equal(gil.chat.hasUnread, false);
+  assert.equal(gil.chat.marks.hasUnread, false);
 });
 
 test('the count of a message that the chat does not show ends when the user opens the chat', async (t) => {
@@ -77,11 +77,13 @@ test('a question that a bot has read is not read by everyone after the handover 
   const [visitor, bot] = [await pageOf(t, 'visitor'), await pageOf(t, 'bot')];
   await node.api('group/prepare', new URLSearchParams('groupId=ticket&title=Ticket&userId=visitor&userId=bot'));
   await read(visitor, '3:ticket');
-  await visitor.chat.send('RC:TxtMsg', { content: 'Where is my parcel?' });
+  await visitor.chat.sending.send('RC:TxtMsg', { content: 'Where is my parcel?' });
   await until(() => bot.store.unread === 1);
   await read(bot, '3:ticket');
   const question = visitor.store.thread('3:ticket').items.find((item) => item.mine);
-  await until(() => visitor.chat.loadNewestReaders('3:ticket').then(() => isReadByAll(question, visitor.store.people)));
+  await until(() =>
+    visitor.chat.marks.loadNewestReaders('3:ticket').then(() => isReadByAll(question, visitor.store.people)),
+  );
 
   await node.api('group/join', { groupId: 'ticket', userId: 'agent' });
   await until(() => !isReadByAll(question, visitor.store.people));

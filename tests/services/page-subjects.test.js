@@ -39,13 +39,13 @@ test('the first message creates the group, and both pages follow its subject, pe
   await shows(ann, ['A bike', undefined]);
   assert.equal((await node.api('group/subject/get', { groupId: 'bike' })).subject, null);
 
-  ann.chat.send('RC:TxtMsg', { content: 'Is it still there?' });
+  ann.chat.sending.send('RC:TxtMsg', { content: 'Is it still there?' });
   await shows(ann, ['Sam', 'Road bike']);
   await shows(sam, ['Ann', 'Road bike']);
   await until(() => sam.store.unread === 1 && sam.store.people.isOnline('ann'));
 
   await until(() => ann.store.people.group(KEY).total === 2);
-  ann.chat.sendTyping();
+  ann.chat.typing.send();
   await until(() => sam.store.typists(KEY).includes('ann'));
 
   await node.api('group/join', { groupId: 'bike', userId: 'cy' });

@@ -42,7 +42,8 @@ export class Calling {
 
   /** Whether this chat rings for the calls of a conversation. @param {{kind: number, target: string}} conversation */
   ringsIn({ kind, target }) {
-    const { only, host } = this.page;
+    const { host } = this.page;
+    const { only } = this.page.store;
     return this.#isOffered && host.canRing?.() !== false && (!only || only === keyOf(kind, target));
   }
 
@@ -57,7 +58,7 @@ export class Calling {
   }
 
   /** Calls the other user of the open conversation. @param {boolean} video */
-  start(video) {
+  dial(video) {
     const { store } = this.page;
     const c = store.conversations.get(store.open);
     if (c) this.#withView((view) => view.start({ kind: c.kind, target: c.target, video }));
@@ -72,8 +73,18 @@ export class Calling {
     page.ui.attempt(loading);
   }
 
-  /** @param {() => void} redraw draws the list and the thread again */
-  draw(redraw) {
+  start() {
+    const { ui, client, store } = this.page;
+    ui.byId('call-voice', HTMLElement).addEventListener('click', () => this.dial(false));
+    ui.byId('call-video', HTMLElement).addEventListener('click', () => this.dial(true));
+    client.addEventListener('live', () => store.notify('thread')); // each session says whether the user may call
+  }
+
+  isBusy() {
+    return this.view?.isInCall === true;
+  }
+
+  draw() {
     const { ui, store } = this.page;
     for (const id of ['call-voice', 'call-video']) ui.byId(id, HTMLElement).hidden = !this.canCall;
     this.view?.draw();
@@ -86,7 +97,8 @@ export class Calling {
     for (const record of ringing) this.notice(/** @type {any} */ (record));
 
     this.#cancelAlarm();
-    if (ringing.length > 0 && !this.#isStopped) this.#cancelAlarm = setAlarm(store, now + REDRAW, redraw);
+    if (ringing.length > 0 && !this.#isStopped)
+      this.#cancelAlarm = setAlarm(store, now + REDRAW, () => store.notify('people'));
   }
 
   /** Ends the call, and releases the devices. */

@@ -48,12 +48,12 @@ export class Contacts {
     page.search.friends = async (text, limit) =>
       sdk.contacts.settings ? (await sdk.contacts.list({ text, limit })).users : [];
     page.search.byHandle = async (handle) =>
-      page.hasContacts ? [await sdk.contacts.cardByHandle(handle.replace(/^@/, ''))] : [];
+      page.contacts.isOffered ? [await sdk.contacts.cardByHandle(handle.replace(/^@/, ''))] : [];
 
     this.#tabs = new Tabs(ui, { contacts: () => this.#showBook(), prepare: () => this.#load().catch(() => {}) });
     this.#bars = new GroupBars(ui, store, ui.isPage ? page.host.keeping.login : ui.preferences, {
       preview: (m) => markedPreview(ui, m, store.people),
-      jump: (id) => page.show(id, ui.t('search.gone')),
+      jump: (id) => page.navigation.show(id, ui.t('search.gone')),
       pins: () => this.open((views) => views.showPins(this, store.open)),
       announcement: () => this.open((views) => views.showAnnouncement(this, store.open)),
     });
@@ -106,8 +106,8 @@ export class Contacts {
     const href = (e.target instanceof Element && e.target.closest('a')?.href) || '';
     const link = findJoinLink(href);
     const pages = [this.joinPage, ...this.ui.links.ownNodes().map((url) => `${url}/`)];
-    const mayJoin = this.page.hasContacts && this.store.rights.mayJoinGroups;
-    if (!link || !mayJoin || this.page.only || !pages.includes(href.split('#')[0])) return;
+    const mayJoin = this.page.contacts.isOffered && this.store.rights.mayJoinGroups;
+    if (!link || !mayJoin || this.page.store.only || !pages.includes(href.split('#')[0])) return;
     e.preventDefault();
     this.join(link);
   }
@@ -124,7 +124,7 @@ export class Contacts {
 
   draw() {
     const { page, store, friends } = this;
-    this.#tabs.draw({ shown: page.hasContacts, unread: store.unread, waiting: friends.waiting });
+    this.#tabs.draw({ shown: page.contacts.isOffered, unread: store.unread, waiting: friends.waiting });
     this.#bars.draw();
   }
 
@@ -164,7 +164,7 @@ export class Contacts {
 
   /** Loads the dialogs, and opens one. @param {(views: Views) => unknown} open */
   open(open) {
-    return this.page.whenLoaded(this.#load(), open);
+    return this.page.navigation.whenLoaded(this.#load(), open);
   }
 
   /** Shows a user's card. @param {string} user @param {string} [key] the conversation in which the user appears */
@@ -189,6 +189,6 @@ export class Contacts {
   /** Closes all dialogs and opens a conversation. @param {string} key */
   enter(key) {
     this.ui.closeAll();
-    if (!this.page.only) this.page.actions.start(key);
+    if (!this.page.store.only) this.page.actions.start(key);
   }
 }

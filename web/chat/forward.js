@@ -17,7 +17,7 @@ export async function forward({ ui, store, chat }, item, keys) {
   const conversations = keys.map(parseKey).map(({ kind, target }) => store.conversation(kind, target));
 
   toast(t('forward.busy'));
-  const errors = await Promise.all(conversations.map(({ key }) => chat.send(type, content, key)));
+  const errors = await Promise.all(conversations.map(({ key }) => chat.sending.send(type, content, key)));
   const missed = conversations.filter((_, i) => errors[i]);
   if (!missed.length) return toast(t('forward.done'));
 

@@ -10,6 +10,6 @@
  */
 export function layersOf(ui, page) {
   const dialogs = ui.dialogs.filter((dialog) => !dialog.blocking);
-  const coversList = page && !page.only && ui.narrow && page.root.dataset.screen === 'thread';
-  return coversList ? [page, ...dialogs] : dialogs;
+  const coversList = page && !page.store.only && ui.narrow && page.root.dataset.screen === 'thread';
+  return coversList ? [page.navigation, ...dialogs] : dialogs;
 }

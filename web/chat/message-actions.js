@@ -50,7 +50,7 @@ export function messageActions(page) {
     const mentioned = mentionedUsers(typed.content);
     const mentionsOf = (/** @type {unknown} */ content) => String([...mentionedUsers(content)].sort());
 
-    page.composer?.about({
+    page.views.composer?.about({
       title: t('edit.title'),
       preview: previewOf(item),
       fields: { ...objectOf(item.content), mentionedInfo: undefined },
@@ -75,14 +75,14 @@ export function messageActions(page) {
     const c = actions.conversation(keyOf(item.kind, item.target));
     if (item.to_users?.length) {
       refusedEdits.set(item.id, content);
-      if (store.open === c.key && !page.composer?.isEditing) edit(item);
-    } else if (store.open === c.key) page.composer?.insert(content.content);
+      if (store.open === c.key && !page.views.composer?.isEditing) edit(item);
+    } else if (store.open === c.key) page.views.composer?.insert(content.content);
     else page.memory.setDraft(c.key, [c.draft, content.content].filter(Boolean).join('\n'));
   }
 
   /** @param {Item} item */
   function reply(item) {
-    page.composer?.about({
+    page.views.composer?.about({
       title: t(item.to_users?.length ? 'reply.directed' : 'reply.title', {
         name: store.people.name(item.from, keyOf(item.kind, item.target)),
       }),
@@ -111,16 +111,16 @@ export function messageActions(page) {
     },
     canChange: (item) => store.rights.mayChange(item, store.now()),
     canCall: () => page.calling.canCall,
-    call: (video) => page.calling.start(video),
+    call: (video) => page.calling.dial(video),
     rights: () => store.rights,
     moderation: (item) => messageEntries(page, item),
     isInGroup: (item) => store.people.showsMembers(item),
-    canForward: () => !page.only && ui.has('forward'),
-    hasCards: () => page.hasContacts,
+    canForward: () => !page.store.only && ui.has('forward'),
+    hasCards: () => page.contacts.isOffered,
     card: (item) => actions.card(item.from, keyOf(item.kind, item.target)),
     befriend: (item) => actions.befriend(item.target),
     pinning,
-    pin: (item) => page.contacts?.pin(item, pinning(item) === 'pin'),
+    pin: (item) => page.contacts.loaded?.pin(item, pinning(item) === 'pin'),
     reactors: (item) => actions.reactors(item),
     recall: (item) => ui.attempt(unconfirmed.recall(item)),
     waiting: (item) => unconfirmed.changeOf(item),
@@ -128,8 +128,8 @@ export function messageActions(page) {
     drop: (item) => uploads.drop(item),
     readers: (item) => actions.readers(item),
     again(text) {
-      page.composer?.insert(text);
-      page.composer?.focus();
+      page.views.composer?.insert(text);
+      page.views.composer?.focus();
     },
     reply,
     edit,
@@ -147,7 +147,7 @@ export function messageActions(page) {
           (keys) => void forward(page, item, keys),
         ),
       ),
-    jump: (id) => page.show(id, t('quote.gone')),
+    jump: (id) => page.navigation.show(id, t('quote.gone')),
     view: (item) => openViewer(page, item),
   };
 }
@@ -171,5 +171,5 @@ function openViewer(page, chosen) {
   player(ui).stop();
   if (index < 0) return;
   const media = viewable.map(({ item, what }) => ({ ...what, id: item.id }));
-  page.whenLoaded(parts.pictures(), ({ Viewer }) => new Viewer(ui, media, index));
+  page.navigation.whenLoaded(parts.pictures(), ({ Viewer }) => new Viewer(ui, media, index));
 }

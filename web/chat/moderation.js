@@ -19,7 +19,7 @@ import { parts } from '../parts.js';
  * @returns {Action}
  */
 function entry(page, key, icon, open) {
-  return { label: page.ui.t(key), icon, run: () => page.whenLoaded(parts.moderation(), open) };
+  return { label: page.ui.t(key), icon, run: () => page.navigation.whenLoaded(parts.moderation(), open) };
 }
 
 /** @typedef {import('../view/moderation.js').Offender} Offender */

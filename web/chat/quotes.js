@@ -21,7 +21,7 @@ export function withdrawQuotes(page) {
     const id = page.memory.quoted(key);
     if (!id || !isWithdrawn(id)) return;
     page.memory.dropQuote(key);
-    page.composer?.replyChanged(key);
+    page.views.composer?.replyChanged(key);
   }
 
   /** The quote of a draft about which the node was last asked. */

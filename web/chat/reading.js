@@ -47,19 +47,20 @@ export class Reading {
     return this.#showsEdge && this.isInView();
   }
 
-  /** @returns {import('../service/chat.js').Attention} */
+  /** @returns {import('../service/receiving.js').Attention} */
   attention() {
-    if (!this.showsArrivals() || !this.page.thread?.isAtEnd) return 'away';
+    if (!this.showsArrivals() || !this.page.views.thread?.isAtEnd) return 'away';
     return this.page.visibility.hasFocus ? 'reading' : 'visible';
   }
 
   /** Marks the open conversation as read, if the user sees its end. */
   read() {
-    const { host, thread, chat } = this.page;
-    if (!chat.hasUnread) return;
+    const { host, views, chat } = this.page;
+    if (!chat.marks.hasUnread) return;
     if (!host.isVisible()) return this.#awaitVisible();
     // Missed messages are read when all of them are there, so that the divider stays above the first.
-    if (!chat.isCatchingUp && this.attention() === 'reading' && thread?.hasShownAll) chat.markRead();
+    if (!chat.receiving.isCatchingUp && this.attention() === 'reading' && views.thread?.hasShownAll)
+      chat.marks.markRead();
   }
 
   /** Tries `read` again later, because no event tells when the page's styles show the chat again. */

@@ -1,6 +1,6 @@
 /**
  * Tells the user why a chatroom has ended, and enters it again after a ban. `target` is the id of a chatroom.
- * `page.only` is the key of the one conversation to which an embedded chat is limited, or ''.
+ * `page.store.only` is the key of the one conversation to which an embedded chat is limited, or ''.
  */
 
 import { keyOf, KIND, parseKey } from '../model/conversation.js';
@@ -30,8 +30,8 @@ export function explainOutside(page, target, cause) {
 function ended(page, target, reason) {
   const { ui } = page;
   ui.toast(explainOutside(page, target, reason)?.text ?? ui.t('room.ended', { name: nameOf(page, target) }));
-  if (page.only === keyOf(KIND.room, target)) page.host.roomEnded?.(reason);
-  else if (!page.store.open) page.close();
+  if (page.store.only === keyOf(KIND.room, target)) page.host.roomEnded?.(reason);
+  else if (!page.store.open) page.navigation.close();
 }
 
 /**
@@ -41,8 +41,8 @@ function ended(page, target, reason) {
  */
 async function enterAgain(page, target) {
   const { ui } = page;
-  if (page.only === keyOf(KIND.room, target)) page.host.roomAdmits?.();
-  else if (!page.only) await page.rooms.join(target, { create: false });
+  if (page.store.only === keyOf(KIND.room, target)) page.host.roomAdmits?.();
+  else if (!page.store.only) await page.rooms.join(target, { create: false });
   ui.toast(ui.t('room.unbanned', { name: nameOf(page, target) }));
 }
 
@@ -68,7 +68,7 @@ export function leaveWhenSent(page, key) {
   const { store, memory, rooms, ui } = page;
 
   function check() {
-    const isWanted = key === page.only;
+    const isWanted = key === page.store.only;
     const isSending = store.threads.get(key)?.items.some(({ state }) => state === 'sending');
     if (isSending && !isWanted) return;
 

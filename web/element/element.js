@@ -355,7 +355,7 @@ export class HongyanChat extends Additions {
     await this.open();
     const { page } = await this.#chat();
     if (!page.sdk.contacts.settings) throw errorOf('not_supported', 'the app has no hosted groups');
-    await page.withContacts((contacts) => contacts.join(wanted));
+    await page.contacts.use((contacts) => contacts.join(wanted));
   }
 
   /** The element's session as an object of the SDK, for what the element has no method. */
@@ -403,7 +403,7 @@ export class HongyanChat extends Additions {
   // ---- the life of the element ----
 
   connectedCallback() {
-    this.#run?.chat?.page.thread?.restorePosition();
+    this.#run?.chat?.page.views.thread?.restorePosition();
     this.#updateSoon();
   }
 

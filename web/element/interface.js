@@ -1,5 +1,5 @@
 /**
- * The chat within the custom element `<hongyan-chat>` (element.js). It is the `Page` of the standalone chat (page.js),
+ * The chat within the custom element `<hongyan-chat>` (element.js). It is the `Page` of the standalone chat (chat/assembly.js),
  * with the settings of the element. It is loaded when it is needed.
  *
  * The *site* is the page that embeds the element. `only` is the key of the one conversation to which the element is
@@ -42,7 +42,7 @@ import { warn } from './warn.js';
  * @property {() => boolean} hearsPerson whether the page is known to listen to the event `person`
  * @property {(e: unknown) => void} pushFailed
  * @property {() => void} navigated `canGoBack` may have changed
- * @property {Pick<import('../chat/assembly.js').Host, 'connected' | 'user' | 'prefetch' | 'keeping' | 'visibility'
+ * @property {Pick<import('../chat/host.js').Host, 'connected' | 'user' | 'prefetch' | 'keeping' | 'visibility'
  *   | 'isVisible' | 'reveal' | 'drawn' | 'renew' | 'renewToken' | 'roomEnded'
  *   | 'roomAdmits' | 'joinPage' | 'callChanged' | 'canRing'>} host
  */
@@ -81,7 +81,7 @@ class SiteClient extends Client {
   /** @param {Page} page */
   constructor({ sdk, chat }) {
     super(sdk.link);
-    this.#chat = chat;
+    this.#chat = chat.receiving;
   }
 
   /** @type {Client['send']} */
@@ -165,7 +165,8 @@ export class Interface {
 
     // Frameworks pass a new object of renderers with each rendering. Drawing again would lose the state of their nodes.
     const drawn = JSON.stringify([[...ui.disabled], Object.keys(renderers)]);
-    if (drawn !== this.#drawn) page.renderAll();
+    if (drawn !== this.#drawn) page.store.notify();
+    page.drawing.flush();
     this.#drawn = drawn;
   }
 
@@ -188,7 +189,7 @@ export class Interface {
     ui.site.hasPersonButtons = this.#hearsPerson();
 
     const settings = JSON.stringify([ui.site, message.length, conversation.length]);
-    if (settings !== this.#siteSettings) page.redraw();
+    if (settings !== this.#siteSettings) page.store.notify('thread');
     this.#siteSettings = settings;
   }
 
@@ -204,7 +205,7 @@ export class Interface {
    */
   announce(message) {
     const detail = { message, key: keyOf(message.kind, message.target) };
-    this.page.chat.dispatchEvent(new CustomEvent('arrived', { detail }));
+    this.page.chat.receiving.dispatchEvent(new CustomEvent('arrived', { detail }));
   }
 
   /**
@@ -259,10 +260,10 @@ export class Interface {
    */
   async #enter(key, { again } = {}) {
     const { kind, target } = parseKey(key);
-    const { store, rooms, only, host } = this.page;
+    const { store, rooms, host } = this.page;
     if (kind !== KIND.room || (!again && store.conversations.has(key))) return;
 
-    const join = () => rooms.join(target, { remember: !only });
+    const join = () => rooms.join(target, { remember: !store.only });
     await join().catch(async (e) => {
       // The user may have got access since the token was issued.
       if (code(e) !== 'out_of_scope' || this.#renewed.has(key)) throw e;
@@ -275,10 +276,10 @@ export class Interface {
   /** Joins the chatrooms of a new session, and shows the one that the element names. */
   async enterRooms() {
     const { page } = this;
-    const { only } = page;
+    const { only } = page.store;
     if (!only) return page.rooms.restore();
     await this.#enter(only, { again: true });
-    if (only === page.only) page.open(only, 'none');
+    if (only === page.store.only) page.navigation.open(only, 'none');
     else if (parseKey(only).kind === KIND.room) leaveWhenSent(page, only); // the element has moved on meanwhile
   }
 
@@ -287,19 +288,19 @@ export class Interface {
    * @param {string} cause the `code` of `Rights.whyOutside`
    */
   explainRoom(cause) {
-    return explainOutside(this.page, parseKey(this.page.only).target, cause);
+    return explainOutside(this.page, parseKey(this.page.store.only).target, cause);
   }
 
   /** @param {string} key */
   async open(key) {
     const { page } = this;
-    const move = ++page.moves;
+    const move = ++page.navigation.moves;
     this.#checkReceiver(key);
     await this.#enter(key);
-    if (move !== page.moves) return; // another conversation was opened meanwhile
+    if (move !== page.navigation.moves) return; // another conversation was opened meanwhile
 
     if (key !== page.store.open) this.ui.closeAll();
-    page.open(page.actions.conversation(key).key, 'none');
+    page.navigation.open(page.actions.conversation(key).key, 'none');
   }
 
   /** The conversation of a notification, if that is for this user. @param {unknown} payload */
@@ -311,13 +312,13 @@ export class Interface {
   /** Shows the conversation of the last page, if the list has it. @param {string} key */
   reopen(key) {
     const { page } = this;
-    if (!page.only && key !== page.store.open) page.open(key, 'none');
+    if (!page.store.only && key !== page.store.open) page.navigation.open(key, 'none');
   }
 
   /** The chat is closed, or a notice has replaced it. It must neither record nor play unseen. A call goes on. */
   hide() {
     this.ui.closeMenu?.();
-    this.page.composer?.discardRecording();
+    this.page.views.composer?.discardRecording();
     player(this.ui).stop();
     for (const video of this.ui.frame.querySelectorAll('video')) if (!video.closest('.call')) video.pause();
   }
@@ -325,7 +326,7 @@ export class Interface {
   /** Focuses the text field, or else the frame. On a phone, the text field would bring up the keyboard. */
   focus() {
     const { page, ui } = this;
-    if (page.store.open && !ui.dialogs.length && matchMedia('(hover: hover)').matches) page.composer?.focus();
+    if (page.store.open && !ui.dialogs.length && matchMedia('(hover: hover)').matches) page.views.composer?.focus();
     if (!ui.frame.contains(ui.focused)) ui.frame.focus({ preventScroll: true });
   }
 
@@ -341,13 +342,13 @@ export class Interface {
     if (addressed.kind === KIND.room) await this.#enter(key);
 
     // The site may have to create the group first.
-    const admitted = chat.admit(key);
+    const admitted = chat.sending.admit(key);
     const result = admitted ? admitted.then(() => client.send(addressed)) : client.send(addressed);
     this.#checkReceiver(key);
 
     const isStored = !('status' in message && message.status) && !('stored' in message && message.stored === false);
     if (isStored && typeof message.type === 'string' && message.content !== undefined)
-      chat.follow({ ...addressed, result });
+      chat.sending.follow({ ...addressed, result });
     return untilEnded(result, signal);
   }
 }

@@ -209,7 +209,7 @@ export class Runs {
           this.#owner.draw();
         },
         revoked: () => {
-          run.chat?.page.chat.reload(); // the user may have been erased
+          run.chat?.page.chat.history.reload(); // the user may have been erased
           run.keepOffline();
         },
         received: (token) => this.#tokenReturned(token),

@@ -30,6 +30,8 @@ export const MAX_UNREAD = 1000;
 /** A conversation without unread messages. */
 const READ = { unread: 0, partial: false, firstUnread: '', mention: '', isMarkedUnread: false };
 
+/** @typedef {'list' | 'thread' | 'people' | 'all'} Part */
+
 export class Store extends EventTarget {
   people = new People(() => this.#changed('people'), (key) => this.#hasMessages(key));
   /** Those of the current or last session. */
@@ -42,6 +44,8 @@ export class Store extends EventTarget {
   #typists = new Map();
   /** Key of the open conversation, or ''. */
   open = '';
+  /** Key of the only conversation that is shown; '': the list is shown, too. */
+  only = '';
   /** Where the list continues on the server; '': all conversations are loaded. */
   nextConversations = '';
   /** The message of the open conversation at which the view stays. null: it follows the newest one. @type {() => string | null} */
@@ -49,9 +53,19 @@ export class Store extends EventTarget {
   /** The server's time, ms. */
   now = () => Date.now();
 
-  /** @param {'list' | 'thread' | 'people'} part @param {string} [key] */
+  /** @param {Part} part @param {string} [key] */
   #changed(part, key = '') {
     this.dispatchEvent(new CustomEvent('change', { detail: { part, key } }));
+  }
+
+  /** Causes a drawing, because something has changed that is shown but not kept here. @param {Part} [part] `thread`: the open one */
+  notify(part = 'all') {
+    this.#changed(part, part === 'thread' ? this.open : '');
+  }
+
+  /** @param {{user: string, name: string, portrait: string}} who is connected */
+  welcome(who) {
+    this.people.me = { id: who.user, name: who.name || who.user, portrait: who.portrait || '' };
   }
 
   /** @param {string} key */

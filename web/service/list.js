@@ -46,20 +46,52 @@ const orEmpty = (request, empty) => request.catch((e) => (code(e) === 'out_of_sc
 export class List {
   /** Whether the node has answered once. */
   isLoaded = false;
+  /** Whether `refresh` has succeeded once. */
+  isStarted = false;
+  /**
+   * The requests for unread counts that are missing or too low. A thread is not loaded without its count.
+   * @type {Promise<unknown> | undefined}
+   */
+  counted;
 
   /**
    * @param {import('../model/types.js').Client} client
    * @param {import('../model/store.js').Store} store
-   * @param {(key: string) => boolean} postpones whether an answer is of no use yet. The caller then loads the
-   *   conversation later
-   * @param {(key: string) => void} onMarked called if an answer is the first to say that a conversation which the page
-   *   already had was marked as unread. An answer can overtake the event
+   * @param {import('./read-marks.js').ReadMarks} marks
    */
-  constructor(client, store, postpones, onMarked) {
+  constructor(client, store, marks) {
     this.client = client;
     this.store = store;
-    this.postpones = postpones;
-    this.onMarked = onMarked;
+    this.marks = marks;
+  }
+
+  /** Loads the conversations that are shown, and the blocked users. */
+  async refresh() {
+    const blocks = this.loadBlocks();
+    blocks.catch(() => {}); // awaited below, unless the list fails first
+    const listed = this.loadShown();
+    this.awaitCount(listed);
+    await listed;
+    this.store.dropCached();
+    await blocks;
+    this.isStarted = true;
+  }
+
+  /** @param {Promise<unknown>} request */
+  awaitCount(request) {
+    const counted = Promise.allSettled([this.counted, request]).then(() => {
+      if (this.counted === counted) this.counted = undefined;
+    });
+    this.counted = counted;
+  }
+
+  /** Loads the conversations that are shown. */
+  loadShown() {
+    return this.store.only ? this.loadOne(this.store.only) : this.load();
+  }
+
+  async loadBlocks() {
+    this.store.people.setBlocks(await this.client.blocks());
   }
 
   /** Loads the newest conversations, or older ones. @param {string} [before] `nextConversations` of the store */
@@ -116,7 +148,7 @@ export class List {
    */
   #take(key, entry, requested) {
     const { store } = this;
-    if (this.postpones(key)) return;
+    if (this.marks.postpone(key)) return;
     const known = store.conversations.get(key);
     const received = stampOf(known);
     const isQuiet = received === requested; // no event has changed it during the request
@@ -127,7 +159,8 @@ export class List {
       return;
     }
 
-    if (entry.marked_unread && known && isReceived(known) && !known.isMarkedUnread) this.onMarked(key);
+    // An answer can overtake the event of a mark.
+    if (entry.marked_unread && known && isReceived(known) && !known.isMarkedUnread) this.marks.keepMarkIfOpen(key);
     const isCurrent = store.mergeConversation(entry, isQuiet);
     if (isQuiet) return;
     // An event has arrived during the request. If the merge has changed the stamp again, it may have overwritten that

@@ -59,22 +59,21 @@ export class Sync {
   constructor({ client, store, chat, names, groups, rooms, profile }, screen, pace = 1 + Math.random() / 4) {
     this.client = client;
     this.store = store;
-    this.chat = chat;
     this.screen = screen;
     this.pace = pace;
 
     // A loader does nothing while its condition is false.
     this.#loaders = {
-      list: () => chat.isStarted && chat.loadList(),
-      blocks: () => chat.isStarted && chat.loadBlocks(),
-      profile: () => chat.isStarted && profile.load(),
+      list: () => chat.list.isStarted && chat.list.loadShown(),
+      blocks: () => chat.list.isStarted && chat.list.loadBlocks(),
+      profile: () => chat.list.isStarted && profile.load(),
       groups: () => names.loadGroups(),
       names: () => names.outdate(),
-      conversation: (key) => (!chat.only || key === chat.only) && chat.list.loadOne(key),
-      thread: (key) => chat.checkThread(key),
+      conversation: (key) => (!store.only || key === store.only) && chat.list.loadOne(key),
+      thread: (key) => chat.history.checkThread(key),
       members: (key) => groups.reloadMembers(key).then(() => this.#membersLoaded(key)),
       permission: (key) => chat.permissions.load(key),
-      readers: (key) => screen.showsThread() && chat.loadNewestReaders(key),
+      readers: (key) => screen.showsThread() && chat.marks.loadNewestReaders(key),
       viewers: (key) => screen.showsThread() && rooms.count(key),
     };
 
@@ -84,12 +83,12 @@ export class Sync {
     store.addEventListener('outdated', (e) => this.#outdate(detailOf(e)));
     store.addEventListener('change', () => this.#followOpen());
     // The sender of a message has read the earlier ones.
-    chat.addEventListener('arrived', (e) => {
+    chat.receiving.addEventListener('arrived', (e) => {
       if (detailOf(e).key === store.open) this.#written();
     });
-    chat.addEventListener('sent', () => this.#written());
-    names.addEventListener('erased', () => chat.reload());
-    groups.addEventListener('replaced', (e) => chat.reloadThread(detailOf(e)));
+    chat.sending.addEventListener('sent', () => this.#written());
+    names.addEventListener('erased', () => chat.history.reload());
+    groups.addEventListener('replaced', (e) => chat.history.reloadThread(detailOf(e)));
   }
 
   /** Begins to request periodically what no frame announces. */
@@ -143,7 +142,7 @@ export class Sync {
 
   /** @param {import('../model/outdated.js').Rule} rule @param {unknown} [detail] of the event */
   #apply(rule, detail) {
-    const parts = rule({ store: this.store, only: this.chat.only }, detail);
+    const parts = rule({ store: this.store, only: this.store.only }, detail);
     for (const outdated of parts) if (outdated) this.#outdate(outdated);
   }
 

@@ -28,9 +28,9 @@ export class Typing {
 
   /**
    * Sends an indicator to the open conversation, at most one every few seconds.
-   * @param {string} what class of the message that the user prepares
+   * @param {string} [what] class of the message that the user prepares
    */
-  send(what) {
+  send(what = 'RC:TxtMsg') {
     const { conversations, open, people } = this.store;
     const c = conversations.get(open);
     if (!c || this.client.state !== 'connected' || this.#pause) return;

@@ -22,7 +22,7 @@ export class Unconfirmed extends EventTarget {
   #late = new Set();
 
   /**
-   * @param {import('./chat.js').Chat} chat
+   * @param {import('./sending.js').Sending} chat
    * @param {import('../model/store.js').Store} store
    * @param {Pick<Storage, 'getItem' | 'setItem'>} storage of the tab
    */

@@ -99,7 +99,7 @@ export class Uploads {
   /**
    * @param {import('../model/types.js').Client} client
    * @param {import('../model/store.js').Store} store
-   * @param {import('./chat.js').Chat} chat
+   * @param {import('./sending.js').Sending} chat
    * @param {import('./connection.js').Connection} connection
    * @param {() => Promise<boolean>} [renew] connects with a new token
    */

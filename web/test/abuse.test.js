@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { preview } from '../model/content.js';
 import { referenceTo } from '../model/replies.js';
 import { rowsOf } from '../model/rows.js';
-import { Chat } from '../service/chat.js';
+import { messaging } from '../service/messaging.js';
 import { announceArrivals } from '../view/arrivals.js';
 import { quoteTexts } from '../view/bubble.js';
 import { reactionLabel, shownReactions } from '../view/thread/reactions.js';
@@ -17,10 +17,10 @@ const recalled = (n, marks) => groupMessage(n, { recalled: true, content: {}, ..
 /** A chat whose server has these pages of the group's history. */
 async function opened(...pages) {
   const [client, store] = [new FakeClient(), annsStore()];
-  const chat = new Chat(client, store, () => 'away');
+  const chat = messaging(client, store, () => 'away');
   client.pages = pages;
-  await chat.refresh();
-  chat.openConversation(store.conversation(3, 'club').key);
+  await chat.list.refresh();
+  chat.open(store.conversation(3, 'club').key);
   await settle();
   const lines = () => store.thread(CLUB).items.map((item) => preview(item, ui.t, store.people));
   return { client, store, chat, lines };
@@ -84,7 +84,7 @@ test('the history continues behind pages that have only deleted messages', async
   const page = (m) => ({ messages: [m], more: true });
   const pages = [recalled(4, { delete: true }), groupMessage(3), recalled(2, { delete: true }), groupMessage(1)];
   const { client, chat, lines } = await opened(...pages.map(page));
-  for (let older = 0; older < 3; older++) await chat.loadOlder();
+  for (let older = 0; older < 3; older++) await chat.history.loadOlder();
   assert.deepEqual(
     client.requests('history').map(([, , { before }]) => before),
     [undefined, 'm004', 'm003', 'm002'],

@@ -99,9 +99,10 @@ test('a record that rings is drawn again without an event, until its time is ove
   const lines = [];
   const draw = () => {
     lines.push(preview(record(), t, names, store.now()));
-    calling.draw(draw);
+    calling.draw();
   };
 
+  store.addEventListener('change', draw);
   draw();
   for (let second = 0; second < 100; second++) context.mock.timers.tick(1000);
   assert.deepEqual(lines.slice(-2), ['[Voice call]', '[Voice call] Missed call']);

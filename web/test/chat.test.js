@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Chat } from '../service/chat.js';
+import { messaging } from '../service/messaging.js';
 import { annsStore, error, FakeClient, groupMessage, message, settle } from './support/client.js';
-import { servicesOf } from './support/services.js';
+import { logIn, servicesOf } from './support/services.js';
 
 const BO = '1:bo';
 
@@ -13,7 +13,7 @@ async function started(t, attention = () => 'reading') {
   const store = annsStore();
   const { chat } = servicesOf(client, store, { attention });
   client.conversationsOnServer = [{ kind: 1, target: 'bo', unread: 2, last: message(3) }];
-  await chat.start('token');
+  await logIn(chat, 'token');
   return { client, store, chat };
 }
 
@@ -25,7 +25,7 @@ test('the start loads conversations and blocked users', async (t) => {
     return { conversations: [{ kind: 1, target: `u${n}`, unread: 1, last: message(10 - n) }], more: n < 3, next: message(10 - n).id };
   };
   const store = annsStore();
-  await new Chat(client, store, () => 'away').start('token');
+  await logIn(messaging(client, store, () => 'away'), 'token');
   assert.deepEqual(client.requests('conversations').map(([options]) => options.before), [undefined, 'm009', 'm008']);
   assert.equal(store.unread, 3);
   assert.ok(store.people.blocked.has('cy'));
@@ -33,17 +33,17 @@ test('the start loads conversations and blocked users', async (t) => {
 
 test('an opened conversation loads one page. After an error, the user can try again', async (t) => {
   const { client, store, chat } = await started(t);
-  chat.openConversation(BO);
+  chat.open(BO);
   await settle();
   assert.equal(store.thread(BO).loading, 'failed');
   client.pages.push({ messages: [message(2), message(3)], more: true });
-  await chat.loadOlder();
+  await chat.history.loadOlder();
   assert.equal(store.thread(BO).items.length, 2);
   assert.equal(store.thread(BO).divider, 'm002');
   client.pages.push({ messages: [message(1)], more: false });
-  await chat.loadOlder();
+  await chat.history.loadOlder();
   assert.equal(client.requests('history').at(-1)[2].before, 'm002');
-  await chat.loadOlder();
+  await chat.history.loadOlder();
   assert.equal(client.requests('history').length, 3, 'there are no older messages');
 });
 
@@ -51,12 +51,12 @@ test('a message is read if the user sees it in the focused window', async (t) =>
   let attention = 'reading';
   const { client, store, chat } = await started(t, () => attention);
   client.pages.push({ messages: [message(2), message(3)], more: false });
-  chat.openConversation(BO);
+  chat.open(BO);
   await settle();
-  chat.markRead();
+  chat.marks.markRead();
   client.emit('message', message(4));
   assert.equal(store.unread, 1, 'it is not drawn yet');
-  chat.markRead();
+  chat.marks.markRead();
   await settle();
   assert.deepEqual(client.requests('read').at(-1), [1, 'bo', 'm004']);
   assert.equal(store.unread, 0);
@@ -72,13 +72,13 @@ test('a message is read if the user sees it in the focused window', async (t) =>
 test('read messages stay read if the server cannot be told at once', async (t) => {
   const { client, store, chat } = await started(t);
   client.pages.push({ messages: [message(2), message(3)], more: false });
-  chat.openConversation(BO);
+  chat.open(BO);
   await settle();
   client.answers.read = error('network');
-  chat.markRead();
+  chat.marks.markRead();
   await settle();
   store.setOpen('');
-  chat.openConversation(BO);
+  chat.open(BO);
   assert.equal(store.thread(BO).divider, '');
   client.emit('read', { kind: 1, target: 'bo', id: 'm001' });
   t.mock.timers.tick(100);
@@ -95,19 +95,19 @@ test('read messages stay read if the server cannot be told at once', async (t) =
 test('a refused message is marked and can be sent again', async (t) => {
   const { client, store, chat } = await started(t);
   client.pages.push({ messages: [], more: false });
-  chat.openConversation(BO);
+  chat.open(BO);
   await settle();
   const { send } = client.answers;
   client.answers.send = error('blocked');
-  chat.send('RC:TxtMsg', { content: 'hi' });
+  chat.sending.send('RC:TxtMsg', { content: 'hi' });
   await settle();
   const [item] = store.thread(BO).items;
   assert.deepEqual([item.state, item.error], ['failed', 'blocked']);
   client.answers.send = send;
-  chat.retry(item);
+  chat.sending.retry(item);
   await settle();
   assert.deepEqual(store.thread(BO).items.map((i) => [i.id, i.state]), [['m901', 'sent']]);
-  await chat.recall(store.thread(BO).items[0]);
+  await chat.sending.recall(store.thread(BO).items[0]);
   assert.equal(client.requests('recall')[0][0].cid, 'c902', 'the server needs the id from the SDK');
 });
 
@@ -115,10 +115,10 @@ test('a message that a busy chatroom has discarded is marked as not sent', async
   const { client, store, chat } = await started(t);
   const { key } = store.conversation(4, 'live');
   client.pages.push({ messages: [], more: false });
-  chat.openConversation(key);
+  chat.open(key);
   await settle();
   client.answers.send = error('dropped');
-  chat.send('RC:TxtMsg', { content: 'hi' });
+  chat.sending.send('RC:TxtMsg', { content: 'hi' });
   await settle();
   assert.equal(store.thread(key).items[0].error, 'dropped');
 });
@@ -126,22 +126,22 @@ test('a message that a busy chatroom has discarded is marked as not sent', async
 test('mentions are sent as such', async (t) => {
   const { client, store, chat } = await started(t);
   client.pages.push({ messages: [], more: false });
-  chat.openConversation(store.conversation(3, 'club').key);
-  chat.send('RC:TxtMsg', { content: '@Bo', mentionedInfo: { type: 2, userIdList: ['bo'] } });
-  chat.send('RC:TxtMsg', { content: 'hi' });
+  chat.open(store.conversation(3, 'club').key);
+  chat.sending.send('RC:TxtMsg', { content: '@Bo', mentionedInfo: { type: 2, userIdList: ['bo'] } });
+  chat.sending.send('RC:TxtMsg', { content: 'hi' });
   assert.deepEqual(client.requests('send').map(([m]) => m.mentioned), [true, undefined]);
 });
 
 test('typing indicators are limited, and end with the message', async (t) => {
   const { client, store, chat } = await started(t);
   client.pages.push({ messages: [], more: false });
-  chat.openConversation(BO);
-  chat.sendTyping();
+  chat.open(BO);
+  chat.typing.send();
   t.mock.timers.tick(3999);
-  chat.sendTyping();
+  chat.typing.send();
   assert.equal(client.requests('send').length, 1);
   t.mock.timers.tick(1);
-  chat.sendTyping();
+  chat.typing.send();
   assert.equal(client.requests('send').length, 2);
   const typing = (typingContentType) => client.emit('message', message(9, { type: 'RC:TypSts', status: true, content: { typingContentType } }));
   typing('RC:VcMsg');
@@ -175,7 +175,7 @@ test('the server counts again after a read mark of another device and after late
 test('after a gap, the open conversation is loaded again', async (t) => {
   const { client, store, chat } = await started(t);
   client.pages.push({ messages: [message(2), message(3)], more: false });
-  chat.openConversation(BO);
+  chat.open(BO);
   await settle();
   client.pages.push({ messages: [message(8), message(9)], more: true });
   client.emit('gap', { kind: 1, target: 'bo', missed: 5, since: 'm004' });
@@ -188,9 +188,9 @@ for (const [event, detail] of [['gap', { kind: 1, target: 'bo', missed: 5, since
   test(`after a ${event}, the thread reaches back to the first message that the server counts as unread`, async (t) => {
     const { client, store, chat } = await started(t);
     client.pages.push({ messages: [message(2), message(3)], more: false });
-    chat.openConversation(BO);
+    chat.open(BO);
     await settle();
-    chat.markRead();
+    chat.marks.markRead();
     await settle();
 
     // The count arrives after the first page.
@@ -212,7 +212,7 @@ for (const [event, detail] of [['gap', { kind: 1, target: 'bo', missed: 5, since
 test('the divider moves past the messages that another device has read', async (t) => {
   const { client, store, chat } = await started(t);
   client.pages.push({ messages: [message(2), message(3)], more: false });
-  chat.openConversation(BO);
+  chat.open(BO);
   await settle();
   assert.equal(store.thread(BO).divider, 'm002');
 
@@ -227,9 +227,9 @@ test('after a gap, an older part of the history stays open', async (t) => {
   const old = message(1, { id: '0'.repeat(25) + '1' });
   const around = () => [{ messages: [], more: false }, { messages: [old], more: true }];
   client.pages.push({ messages: [message(2), message(3)], more: true }, ...around());
-  chat.openConversation(BO);
+  chat.open(BO);
   await settle();
-  await chat.reach(old.id);
+  await chat.history.reach(old.id);
   store.heldId = () => old.id;
 
   client.pages.push(...around());
@@ -241,7 +241,7 @@ test('after a gap, an older part of the history stays open', async (t) => {
 test('new messages are announced once, and not those of the start', async (t) => {
   const { client, chat } = await started(t);
   const heard = [];
-  chat.addEventListener('arrived', (e) => heard.push(e.detail.message.id));
+  chat.receiving.addEventListener('arrived', (e) => heard.push(e.detail.message.id));
   client.emit('message', message(3));
   client.emit('message', message(4));
   client.emit('message', message(4));
@@ -250,7 +250,7 @@ test('new messages are announced once, and not those of the start', async (t) =>
 
 test('settings are changed here and on other devices', async (t) => {
   const { client, store, chat } = await started(t);
-  await chat.setSettings(BO, { pinned: true });
+  await chat.settings.setSettings(BO, { pinned: true });
   assert.deepEqual(client.requests('setConversation'), [[1, 'bo', { pinned: true }]]);
   client.emit('setting', { kind: 1, target: 'bo', dnd: true });
   const { pinned, dnd } = store.conversations.get(BO);
@@ -266,9 +266,9 @@ test('messages of a chatroom that the user has left are ignored', async (t) => {
 test('a second attempt has the options of the first', async (t) => {
   const { client, store, chat } = await started(t);
   const first = { kind: 3, target: 'club', type: 'RC:TxtMsg', content: { content: 'hi' }, to: ['bo'], counted: false, push: { disabled: true } };
-  chat.follow({ ...first, result: Promise.reject(error('muted')) });
+  chat.sending.follow({ ...first, result: Promise.reject(error('muted')) });
   await settle();
-  chat.retry(store.thread('3:club').items[0]);
+  chat.sending.retry(store.thread('3:club').items[0]);
   await settle();
   assert.deepEqual(client.requests('send'), [[first]]);
 });

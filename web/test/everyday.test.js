@@ -8,7 +8,8 @@ import { copyOf, referenceTo } from '../model/replies.js';
 import { around } from '../model/rows.js';
 import { restoreSnapshot, takeSnapshot } from '../model/snapshot.js';
 import { Store } from '../model/store.js';
-import { Chat } from '../service/chat.js';
+import { messaging } from '../service/messaging.js';
+import { logIn } from './support/services.js';
 import { Search } from '../service/search.js';
 import { SafeStorage } from '../base/storage.js';
 import { annsStore, FakeClient, message } from './support/client.js';
@@ -93,7 +94,10 @@ test('a snapshot is small, and gives way to what the server has', async () => {
   );
   const first = message(1, { target: 'u299' });
   client.conversationsOnServer = [{ kind: 1, target: 'u299', unread: 0, last: first }];
-  await new Chat(client, store, () => 'away').start('token');
+  await logIn(
+    messaging(client, store, () => 'away'),
+    'token',
+  );
   store.addHistory('1:u299', [first], false, true);
   assert.deepEqual(
     [store.list().map((c) => c.last), store.thread('1:u299').items.map((i) => i.id)],

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { seeded } from '../../tests/support/random.js';
-import { Chat } from '../service/chat.js';
+import { messaging } from '../service/messaging.js';
 import { Connection } from '../service/connection.js';
 import { Uploads } from '../service/uploads.js';
 import { prepare } from '../view/composer/attachments.js';
@@ -80,7 +80,7 @@ function uploading() {
       options.signal.onabort = () => reject(options.signal.reason);
     });
   const connection = new Connection(client, async () => {});
-  const uploads = new Uploads(client, store, new Chat(client, store, () => 'away'), connection);
+  const uploads = new Uploads(client, store, messaging(client, store, () => 'away').sending, connection);
   const { key } = store.conversation(1, 'bo');
   const send = (name, more) =>
     uploads.send(key, {

@@ -47,7 +47,7 @@ const crowd = (length) => ['ann', ...Array.from({ length: length - 1 }, (_, i) =
 for (const event of ['group_changed', 'live']) {
   test(`after \`${event}\`, the open group has its name, members and history`, async (t) => {
     const { store, chat, pass, change, shown } = await start(t, ['bo']);
-    chat.openConversation(KEY);
+    chat.open(KEY);
     await pass(1);
     assert.equal(shown(), 'former');
     await change({ users: ['ann', 'bo'] }, event);
@@ -65,7 +65,7 @@ test('after a reconnect, the members of a group are loaded when it is opened', a
   await groups.loadMembers(KEY);
   await change({ name: 'New', users: ['ann', 'bo'] }, 'live');
   assert.equal(shown(), 'New 1');
-  chat.openConversation(KEY);
+  chat.open(KEY);
   await pass(1);
   assert.equal(shown(), 'New 2');
 });
@@ -80,7 +80,7 @@ test('a large group that changes each second causes few requests, and its last c
   }
   assert.deepEqual(await requestsInBusyMinute('Listed'), { groups: 7, members: 0 });
   assert.equal(shown(), 'Listed60 0');
-  chat.openConversation(KEY);
+  chat.open(KEY);
   await groups.loadMembers(KEY);
   await groups.loadMembers(KEY, { next: true });
   assert.deepEqual(await requestsInBusyMinute('Open'), { groups: 3, members: 3 });
@@ -100,7 +100,7 @@ test('the names of members who do not write can be renewed', async (t) => {
 
 test('the page drops the messages of a dismissed group when a new one has its id', async (t) => {
   const { client, groups, chat, pass } = await start(t, ['ann', 'bo']);
-  chat.openConversation(KEY);
+  chat.open(KEY);
   await pass(1);
   const replaced = [];
   groups.addEventListener('replaced', ({ detail }) => replaced.push(detail));

@@ -9,7 +9,7 @@ import { Names } from '../service/names.js';
 import { Presence } from '../service/presence.js';
 import { Search } from '../service/search.js';
 import { annsStore, FakeClient, message, settle } from './support/client.js';
-import { servicesOf } from './support/services.js';
+import { logIn, servicesOf } from './support/services.js';
 
 const BO = '1:bo';
 const range = (from, to) => Array.from({ length: to - from + 1 }, (_, i) => from + i);
@@ -26,8 +26,8 @@ async function withHistory(t, conversation) {
       .filter(({ id }) => id < before);
     return { messages: older.slice(-70), more: older.length > 70 };
   };
-  await chat.start('token');
-  chat.openConversation(BO);
+  await logIn(chat, 'token');
+  chat.open(BO);
   await settle();
   return { client, store, chat };
 }
@@ -45,7 +45,7 @@ test('the server can name the first unread message', async (t) => {
 test('a closed chat loads the unread messages that it has not kept', async (t) => {
   const { store, chat } = await withHistory(t, { unread: 300 });
   store.setOpen('');
-  chat.openConversation(BO);
+  chat.open(BO);
   await settle();
   assert.equal(store.thread(BO).divider, 'm201');
 });
@@ -60,7 +60,7 @@ test('an administrator can recall a message, or delete it', async (t) => {
 
 test('a chatroom is loaded again after missed messages', async (t) => {
   const { client, store, chat } = await withHistory(t, { unread: 0 });
-  chat.openConversation(store.conversation(4, 'live').key);
+  chat.open(store.conversation(4, 'live').key);
   await settle();
   client.emit('room', { target: 'live', missed: true });
   assert.equal(client.requests('history').filter(([kind]) => kind === 4).length, 2);

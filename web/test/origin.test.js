@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as content from '../model/content.js';
 import { rowsOf } from '../model/rows.js';
-import { Chat } from '../service/chat.js';
+import { messaging } from '../service/messaging.js';
 import { actionsOf, signature } from '../view/message.js';
 import { annsStore, FakeClient, groupMessage, message, settle, ui, rowActions } from './support/client.js';
 import { english } from './support/texts.js';
@@ -105,7 +105,7 @@ test('a locked message has neither edit nor recall in its menu', () => {
 
 test('a sent message is drawn again if the server has delivered another content, also one of the same length', async () => {
   const [store, client] = [annsStore(), new FakeClient()];
-  const chat = new Chat(client, store, () => 'away');
+  const chat = messaging(client, store, () => 'away');
   const { key } = store.conversation(1, 'bo');
   const { send } = client.answers;
   const drawn = () => signature(ui, rowsOf(store.thread(key)).at(-1), store.people, rowActions);
@@ -114,7 +114,7 @@ test('a sent message is drawn again if the server has delivered another content,
     ['RC:FileMsg', { name: 'darn.txt' }, { name: '****.txt' }, '[File] ****.txt'],
   ]) {
     client.answers.send = (m) => send({ ...m, content: delivered });
-    chat.send(type, sent, key);
+    chat.sending.send(type, sent, key);
     const before = drawn();
     await settle();
     assert.notEqual(drawn(), before);

@@ -29,7 +29,7 @@ async function opened(t, { kind = 3, target = 'club', answer = FREE, rights = ne
   t.after(stop);
 
   const c = store.conversation(kind, target);
-  chat.openConversation(c.key);
+  chat.open(c.key);
   await pass(t, 50);
   return {
     client,
@@ -38,7 +38,7 @@ async function opened(t, { kind = 3, target = 'club', answer = FREE, rights = ne
     c,
     reason: () => restrictionOf(store, c)?.reason,
     asked: () => client.requests('permission').length,
-    say: () => chat.send('RC:TxtMsg', { content: 'Hello' }),
+    say: () => chat.sending.send('RC:TxtMsg', { content: 'Hello' }),
   };
 }
 

@@ -7,7 +7,7 @@ import { canWrite, slowWait } from '../model/permission.js';
 import { Rights } from '../model/rights.js';
 import { rowsOf } from '../model/rows.js';
 import { conversationEntries, messageEntries, penaltyEntries } from '../chat/moderation.js';
-import { Chat } from '../service/chat.js';
+import { messaging } from '../service/messaging.js';
 import { Names } from '../service/names.js';
 import { Presence } from '../service/presence.js';
 import { Rooms } from '../service/rooms.js';
@@ -70,14 +70,14 @@ test('an empty list in `private` reads the chats, and allows nothing else', () =
 test('a token for chatrooms has an empty list, and a chat that it cannot read is empty', async (t) => {
   const [client, store] = [new FakeClient(), storeWith(scoped({ rooms: { show: 'read' } }))];
   for (const name of ['conversations', 'conversation', 'history']) client.answers[name] = error('out_of_scope');
-  const chat = new Chat(client, store, () => 'reading');
+  const chat = messaging(client, store, () => 'reading');
   t.after(() => chat.stop());
-  await chat.refresh();
-  assert.equal(chat.isStarted, true);
+  await chat.list.refresh();
+  assert.equal(chat.list.isStarted, true);
 
   const { key } = store.conversation(1, 'bo');
   await chat.list.loadOne(key);
-  chat.openConversation(key);
+  chat.open(key);
   await settle();
   assert.equal(store.thread(key).loaded, true);
 });
@@ -191,13 +191,13 @@ test('a session that may only read sends its read mark, but no typing indicator,
   t.mock.timers.enable({ apis: ['setTimeout'] });
   const requests = async (granted) => {
     const [client, store] = [new FakeClient(), storeWith(granted)];
-    const chat = new Chat(client, store, () => 'reading');
+    const chat = messaging(client, store, () => 'reading');
     new Presence(client, store);
     store.addHistory(store.conversation(1, 'bo').key, [], false, true);
     store.setOpen('1:bo');
     client.emit('message', message(1));
-    chat.markRead();
-    chat.sendTyping();
+    chat.marks.markRead();
+    chat.typing.send();
     t.mock.timers.tick(50);
     await settle();
     return [store.unread, ...client.asked.map(([name]) => name)];
@@ -272,7 +272,7 @@ test('the wait of the slow mode begins with a message or a refusal, and follows 
   t.mock.timers.enable({ apis: ['Date', 'setTimeout'], now: 1e6 });
   const waits = async (right) => {
     const [client, store] = [new FakeClient(), storeWith(scoped({ rooms: { show: right } }))];
-    const chat = new Chat(client, store, () => 'reading');
+    const chat = messaging(client, store, () => 'reading');
     client.answers.joinRoom = { messages: [], total: 1, slow_mode: 10 };
     const key = await new Rooms(client, store, {}).join('show', { remember: false });
     const after = async (action) => {
@@ -282,10 +282,10 @@ test('the wait of the slow mode begins with a message or a refusal, and follows 
     };
     return [
       await after(() => {}),
-      await after(() => chat.send('RC:TxtMsg', {}, key)),
+      await after(() => chat.sending.send('RC:TxtMsg', {}, key)),
       await after(() => {
         client.answers.send = Object.assign(error('slow_mode'), { retryAfter: 4000 });
-        chat.send('RC:TxtMsg', {}, key);
+        chat.sending.send('RC:TxtMsg', {}, key);
       }),
       await after(() => client.emit('room', { target: 'show', slow_mode: 0 })),
     ];

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { takeSnapshot } from '../model/snapshot.js';
-import { Chat } from '../service/chat.js';
+import { messaging } from '../service/messaging.js';
 import { Search } from '../service/search.js';
 import { excerpt, startOfDay } from '../view/search.js';
 import { annsStore, error, FakeClient, message, settle } from './support/client.js';
@@ -24,8 +24,8 @@ async function longChat() {
     const found = all.filter((m) => (after ? m.id > after : !before || m.id < before));
     return { messages: after ? found.slice(0, limit) : found.slice(-limit), more: found.length > limit };
   };
-  const chat = new Chat(client, store, () => 'away');
-  chat.openConversation(store.conversation(1, 'bo').key);
+  const chat = messaging(client, store, () => 'away');
+  chat.open(store.conversation(1, 'bo').key);
   await settle();
   return { client, store, chat, all, shown: () => store.thread('1:bo').items.map((item) => Number(item.id)) };
 }
@@ -44,13 +44,13 @@ test('days are local, and times are not negative', () => {
 test('an older part of the history has no holes, and is not stored', async () => {
   const { client, store, chat, all, shown } = await longChat();
   assert.deepEqual(
-    [await chat.reach(id(999)), await chat.reach('not an id'), await chat.reach(id(5))],
+    [await chat.history.reach(id(999)), await chat.history.reach('not an id'), await chat.history.reach(id(5))],
     ['gone', 'gone', 'found'],
   );
   all.push(message(501, { id: id(501) }));
   client.emit('message', all[500]);
   assert.deepEqual([shown()[0], shown().at(-1), takeSnapshot(store).conversations[0].messages], [1, 64, []]);
-  for (let pages = 0; pages < 5; pages++) await chat.loadNewer();
+  for (let pages = 0; pages < 5; pages++) await chat.history.loadNewer();
   client.emit('message', message(502, { id: id(502) }));
   assert.deepEqual(
     shown(),

@@ -7,7 +7,7 @@ import { Presence } from '../service/presence.js';
 import { Rooms } from '../service/rooms.js';
 import { Search } from '../service/search.js';
 import { annsStore, error, FakeClient, groupMessage, message, settle } from './support/client.js';
-import { pass, servicesOf } from './support/services.js';
+import { logIn, pass, servicesOf } from './support/services.js';
 
 function services() {
   const client = new FakeClient();
@@ -113,12 +113,12 @@ test('who has read the newest message in a group is requested when somebody writ
   client.answers.readers = () => readers;
   client.answers.members = { users: ['ann', 'bo', 'cy'], more: false, total: 3 };
   client.answers.groups = [{ kind: 3, target: 'club', name: 'Club' }];
-  await chat.start('token');
+  await logIn(chat, 'token');
   store.addMessage(groupMessage(1, { mine: true, from: 'ann' }), true);
   await settle();
   sync.start();
   client.pages.push({ messages: [groupMessage(1, { mine: true, from: 'ann' })], more: false });
-  chat.openConversation('3:club');
+  chat.open('3:club');
   await pass(t, 1);
   const item = store.thread('3:club').items[0];
   assert.deepEqual(item.readers, { users: [], total: 2 });

@@ -7,7 +7,7 @@ import { Store } from '../model/store.js';
 import { Connection } from '../service/connection.js';
 import { Uploads } from '../service/uploads.js';
 import { annsStore, error, FakeClient, groupMessage, settle } from './support/client.js';
-import { pass, servicesOf } from './support/services.js';
+import { logIn, pass, servicesOf } from './support/services.js';
 
 const CLUB = { kind: 3, target: 'club' };
 const KEY = '3:club';
@@ -24,10 +24,10 @@ async function opened(t, group, proposal = null) {
   client.answers.members = () => forMembers({ users: ['ann', 'bo'], more: false, total: 2, ...node.group });
   client.answers.history = () => forMembers({ messages: [], more: false });
   store.people.propose(proposal && { key: KEY, ...proposal });
-  await chat.start('token');
+  await logIn(chat, 'token');
   await names.loadGroups();
   const c = store.conversation(CLUB.kind, CLUB.target);
-  chat.openConversation(KEY);
+  chat.open(KEY);
   await pass(t, 200);
 
   async function change(changed) {
@@ -72,7 +72,7 @@ test('a snapshot has the person and the title', async (t) => {
 
 test('typing is sent and shown in groups of up to 20 members', async (t) => {
   const { client, store, chat, change } = await opened(t, { name: 'Club', total: 20 });
-  chat.sendTyping();
+  chat.typing.send();
   for (const user of ['bo', 'cy']) client.emit('message', typing(user));
   assert.deepEqual([client.requests('send').length, store.typists(KEY)], [1, ['bo', 'cy']]);
   client.emit('message', groupMessage(1));
@@ -81,7 +81,7 @@ test('typing is sent and shown in groups of up to 20 members', async (t) => {
   assert.equal(store.typing.size, 0);
 
   await change({ name: 'Club', total: 21 });
-  chat.sendTyping();
+  chat.typing.send();
   client.emit('message', typing('bo'));
   assert.deepEqual([client.requests('send').length, store.typists(KEY)], [1, []]);
 });
@@ -89,7 +89,7 @@ test('typing is sent and shown in groups of up to 20 members', async (t) => {
 test('no typing is sent to a blocked person, or shown of one', async (t) => {
   const { client, store, chat, people } = await opened(t, { name: 'Road bike', subject: BIKE, peer: 'bo' });
   people.setBlocked('bo', true);
-  chat.sendTyping();
+  chat.typing.send();
   client.emit('message', typing('bo'));
   assert.deepEqual([client.requests('send'), store.typists(KEY)], [[], []]);
 });
@@ -97,7 +97,7 @@ test('no typing is sent to a blocked person, or shown of one', async (t) => {
 test('looking at a proposed group shows its subject, and stores nothing', async (t) => {
   const prepare = t.mock.fn();
   const { chat, people, c, sent } = await opened(t, null, { subject: BIKE, prepare });
-  chat.sendTyping();
+  chat.typing.send();
   await pass(t, 5000);
   assert.deepEqual([people.peer(c).name, people.subject(KEY), people.isFormer(c)], ['Road bike', BIKE, false]);
   assert.deepEqual([prepare.mock.callCount(), sent()], [0, []]);
@@ -106,13 +106,13 @@ test('looking at a proposed group shows its subject, and stores nothing', async 
 test('the first messages wait for one call of prepare and for the membership, and keep their order', async (t) => {
   const prepare = t.mock.fn(async () => {});
   const { chat, people, node, sent } = await opened(t, null, { subject: BIKE, prepare });
-  for (const content of ['one', 'two']) chat.send('RC:TxtMsg', { content });
+  for (const content of ['one', 'two']) chat.sending.send('RC:TxtMsg', { content });
   await pass(t, 1000);
   assert.deepEqual(sent(), []);
 
   node.group = { name: 'Sold', subject: { title: 'Sold' }, peer: 'bo' };
   await pass(t, 1000);
-  chat.send('RC:TxtMsg', { content: 'three' });
+  chat.sending.send('RC:TxtMsg', { content: 'three' });
   assert.deepEqual([prepare.mock.callCount(), sent()], [1, ['one', 'two', 'three']]);
   assert.deepEqual(people.subject(KEY), { title: 'Sold' });
 });
@@ -122,12 +122,12 @@ test('a first message that is written offline waits for the connection before it
   const { client, chat, node, sent } = await opened(t, null, { prepare });
   const become = (state) => client.emit('state', { state: (client.state = state) });
   become('waiting');
-  chat.send('RC:TxtMsg', { content: 'Of an ended session' });
+  chat.sending.send('RC:TxtMsg', { content: 'Of an ended session' });
   become('closed');
   await settle();
 
   become('waiting');
-  chat.send('RC:TxtMsg', { content: 'Hello' });
+  chat.sending.send('RC:TxtMsg', { content: 'Hello' });
   become('connecting');
   await pass(t, 1000);
   assert.equal(prepare.mock.callCount(), 0);
@@ -141,7 +141,7 @@ test('the first file is uploaded after prepare', async (t) => {
   const { client, store, chat, node, sent } = await opened(t, null, { prepare: async () => {} });
   client.upload = t.mock.fn(async () => ({ url: 'https://files.example/1' }));
   const file = { blob: new Blob(['a']), name: 'a.txt', type: 'RC:FileMsg', content: {}, field: 'fileUrl' };
-  new Uploads(client, store, chat, new Connection(client)).send(KEY, file);
+  new Uploads(client, store, chat.sending, new Connection(client)).send(KEY, file);
   await pass(t, 1000);
   assert.equal(client.upload.mock.callCount(), 0);
 
@@ -154,19 +154,19 @@ test('a message fails if prepare fails or the membership does not arrive, and ca
   let prepared = () => Promise.reject(error('prepare_failed'));
   const onNotAdmitted = t.mock.fn();
   const { store, chat, node, sent } = await opened(t, null, { prepare: () => prepared(), onNotAdmitted });
-  chat.send('RC:TxtMsg', { content: 'Hello' });
+  chat.sending.send('RC:TxtMsg', { content: 'Hello' });
   await settle();
   const [item] = store.thread(KEY).items;
   assert.deepEqual([item.state, item.error], ['failed', 'prepare_failed']);
 
   prepared = () => {};
-  chat.retry(item);
+  chat.sending.retry(item);
   await pass(t, 11_000);
   assert.deepEqual([item.state, item.error, sent()], ['failed', 'not_member', []]);
   assert.equal(onNotAdmitted.mock.callCount(), 1);
 
   prepared = () => (node.group = { name: 'Bike' });
-  chat.retry(item);
+  chat.sending.retry(item);
   await settle();
   assert.deepEqual([item.state, sent()], ['sent', ['Hello']]);
 });
@@ -174,7 +174,7 @@ test('a message fails if prepare fails or the membership does not arrive, and ca
 test('a member does not call prepare, and a former member cannot write', async (t) => {
   const prepare = t.mock.fn();
   const { client, chat, people, c, change, sent } = await opened(t, { name: 'Bike' }, { prepare });
-  chat.send('RC:TxtMsg', { content: 'Hello' });
+  chat.sending.send('RC:TxtMsg', { content: 'Hello' });
   await settle();
   client.answers.history = { messages: [c.last], more: false };
   await change(null);

@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Reading } from '../chat/reading.js';
 import { annsStore, error, FakeClient, groupMessage, message, settle } from './support/client.js';
-import { pass, servicesOf } from './support/services.js';
+import { logIn, pass, servicesOf } from './support/services.js';
 
 const BO = '1:bo';
 const CLUB = { kind: 3, target: 'club' };
@@ -22,7 +22,7 @@ async function started(t, options) {
     { kind: 1, target: 'bo', unread: 1, last: message(1) },
   ];
   client.answers.groups = [{ ...CLUB, name: 'Club' }];
-  await chat.start('token');
+  await logIn(chat, 'token');
   sync.start();
   await pass(t, 200);
   return { ...page, listed: () => store.list().map(({ key }) => key) };
@@ -112,7 +112,7 @@ test('an answer that is older than an event does not last', async (t) => {
 test('a former member sees a recall and an edit when the window gets the focus', async (t) => {
   const { client, store, chat, sync } = await started(t);
   client.answers.history = { messages: [groupMessage(1), groupMessage(2)], more: false };
-  chat.openConversation('3:club');
+  chat.open('3:club');
   client.answers.groups = [];
   client.answers.members = error('not_member');
   client.emit('group_changed', CLUB);
@@ -151,10 +151,10 @@ test('a hidden chat does not poll', async (t) => {
 
 test('missed messages get the divider, and are not read before all are there', async (t) => {
   const { client, store, chat } = await started(t, { attention: () => 'reading' });
-  const page = { client, store, chat, host: { isVisible: () => true }, thread: { hasShownAll: true } };
+  const page = { client, store, chat, host: { isVisible: () => true }, views: { thread: { hasShownAll: true } } };
   const reading = Object.assign(new Reading(page), { attention: () => 'reading' });
   client.pages.push({ messages: [message(1)], more: false });
-  chat.openConversation(BO);
+  chat.open(BO);
   await settle();
   reading.read();
   await settle();
@@ -170,10 +170,10 @@ test('missed messages get the divider, and are not read before all are there', a
   assert.deepEqual([store.thread(BO).divider, read()], ['m010', ['m001']]);
 
   client.emit('live', {});
-  page.thread.hasShownAll = false;
+  page.views.thread.hasShownAll = false;
   reading.read();
   assert.deepEqual(read(), ['m001'], 'the user has not scrolled down');
-  page.thread.hasShownAll = true;
+  page.views.thread.hasShownAll = true;
   reading.read();
   assert.deepEqual(read(), ['m001', 'm012']);
 });
@@ -183,9 +183,9 @@ test('a viewer of a large chatroom makes few requests', async (t) => {
   const { client, store, chat, rooms, sync } = servicesOf(new FakeClient(), annsStore());
   client.answers.joinRoom = { messages: [], total: 10_000 };
   client.answers.roomInfo = { total: 10_001 };
-  chat.only = '4:show';
-  await chat.start('token');
-  chat.openConversation(await rooms.join('show'));
+  store.only = '4:show';
+  await logIn(chat, 'token');
+  chat.open(await rooms.join('show'));
   sync.start();
   await pass(t, 1000);
 
@@ -204,13 +204,13 @@ test('a viewer of a large chatroom makes few requests', async (t) => {
 test('a failed message has the words with which the back end has refused it', async (t) => {
   const { client, store, chat } = await started(t);
   client.answers.send = Object.assign(error('not_allowed'), { reason: 'Slow mode: wait 8 seconds' });
-  chat.send('RC:TxtMsg', { content: 'Hello' }, BO);
+  chat.sending.send('RC:TxtMsg', { content: 'Hello' }, BO);
   await settle();
   const [item] = store.thread(BO).items;
   assert.deepEqual([item.error, item.reason], ['not_allowed', 'Slow mode: wait 8 seconds']);
 
   client.answers.send = error('blocked');
-  chat.retry(item);
+  chat.sending.retry(item);
   await settle();
   assert.deepEqual([item.error, item.reason], ['blocked', '']);
 });

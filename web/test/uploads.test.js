@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { KIND } from '../model/conversation.js';
-import { Chat } from '../service/chat.js';
+import { messaging } from '../service/messaging.js';
 import { Connection } from '../service/connection.js';
 import { Uploads } from '../service/uploads.js';
 import { until } from '../../tests/support/wait.js';
@@ -29,8 +29,8 @@ async function chatIn(t, tab, { kind = KIND.private, history = [], answer } = {}
       started.push({ finish: () => resolve({ url: name }), reject });
       signal.onabort = () => reject(signal.reason);
     });
-  const chat = new Chat(client, store, () => 'away');
-  const uploads = new Uploads(client, store, chat, new Connection(client, async () => {}));
+  const chat = messaging(client, store, () => 'away');
+  const uploads = new Uploads(client, store, chat.sending, new Connection(client, async () => {}));
   const { key } = store.conversation(kind, 'bo');
   const stop = () => [uploads, chat].forEach((service) => service.stop());
   t.after(stop);
@@ -42,7 +42,7 @@ async function chatIn(t, tab, { kind = KIND.private, history = [], answer } = {}
     stop,
     attach: (name, type = 'RC:ImgMsg', size = 4) =>
       uploads.send(key, { blob: new Blob([new Uint8Array(size)]), name, type, content: {}, field: 'imageUri' }),
-    say: (content, to = key) => chat.send('RC:TxtMsg', { content }, to),
+    say: (content, to = key) => chat.sending.send('RC:TxtMsg', { content }, to),
     async end(n, failure) {
       await until(() => started[n], 'the upload has begun');
       if (failure) started[n].reject(failure);

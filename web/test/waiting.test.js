@@ -3,14 +3,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { forward } from '../chat/forward.js';
-import { Chat } from '../service/chat.js';
+import { messaging } from '../service/messaging.js';
 import { annsStore, error, FakeClient, message, settle, ui } from './support/client.js';
 
 /** Ann's chat. `results` settle her messages, by receiver. */
 function chatOfAnn() {
   const client = new FakeClient();
   const store = annsStore();
-  const chat = new Chat(client, store, () => 'reading');
+  const chat = messaging(client, store, () => 'reading');
   const results = {};
   const accept = client.answers.send;
   client.answers.send = (m) =>
@@ -21,7 +21,7 @@ function chatOfAnn() {
 test('a slow mode delays the messages of its chatroom, and a rate limit all', () => {
   const { client, store, chat, results } = chatOfAnn();
   const keys = [store.conversation(1, 'bo').key, store.conversation(4, 'show').key];
-  for (const key of keys) chat.send('RC:TxtMsg', { content: 'Hello' }, key);
+  for (const key of keys) chat.sending.send('RC:TxtMsg', { content: 'Hello' }, key);
   const delayed = () => keys.filter((key) => store.thread(key).items[0].isDelayed);
 
   client.emit('delayed', { code: 'slow_mode', kind: 4, target: 'show' });
@@ -35,7 +35,7 @@ test("a message that a daily limit has refused keeps the limit's end, by the ser
   const { client, store, chat } = chatOfAnn();
   store.now = () => 5000;
   client.answers.send = Object.assign(error('policy_daily_writes'), { retryAfter: 60_000 });
-  await chat.send('RC:TxtMsg', { content: 'Hello' }, store.conversation(1, 'bo').key);
+  await chat.sending.send('RC:TxtMsg', { content: 'Hello' }, store.conversation(1, 'bo').key);
   assert.equal(store.thread('1:bo').items[0].retryAt, 65_000);
 });
 

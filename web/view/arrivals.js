@@ -16,11 +16,11 @@ const RECALL_WAIT = 30_000;
 
 /** @param {import('../chat/assembly.js').Page} page */
 export function announceArrivals(page) {
-  page.chat.addEventListener('arrived', (e) => {
+  page.chat.receiving.addEventListener('arrived', (e) => {
     const { message, key } = /** @type {CustomEvent} */ (e).detail;
     // A block stops only private messages. Those in groups arrive silently.
     if (page.store.people.blocked.has(message.from)) return;
-    if (page.only && key !== page.only) return;
+    if (page.store.only && key !== page.store.only) return;
     // A call has its own tone and notification.
     if (message.call && page.calling.ringsFor(message)) return;
 
@@ -48,7 +48,7 @@ async function announce(page, m, key, recalled) {
   const { ui, store, alerts } = page;
   const c = store.conversations.get(key);
   // A muted conversation (`dnd`) still announces a mention of the user, and messages of members whom the user follows.
-  const isMuted = c?.dnd && c.mention !== m.id && !(await page.contacts?.hosted.follows(key, m.from));
+  const isMuted = c?.dnd && c.mention !== m.id && !(await page.contacts.loaded?.hosted.follows(key, m.from));
   if (!c || isMuted || recalled.aborted || ui.signal.aborted) return;
 
   if (ui.has('sound') && (key !== store.open || page.reading.attention() !== 'reading')) alerts.sound();
@@ -85,6 +85,6 @@ function notify(page, c) {
   const body = m.from === peer.id ? text : ui.t('list.from', { name: people.name(m.from, c.key), text });
   page.alerts.notify(c, fullName(peer), body, () => {
     page.host.reveal();
-    page.open(c.key, 'field');
+    page.navigation.open(c.key, 'field');
   });
 }

@@ -99,7 +99,7 @@ function reportDialog({ ui, chat, store }, { texts, user, name, quote, reasons, 
     reasons,
     async submit() {
       await send(reason.value.trim());
-      if (block.input.checked) await chat.setBlocked(user, true);
+      if (block.input.checked) await chat.settings.setBlocked(user, true);
       ui.toast(t(`${texts}.done`, { name }));
     },
   });

@@ -111,7 +111,7 @@ const inPage = {
     if (row) openIn(w.page, row.key);
   },
   closes: (w) => w.page.store.setOpen(''),
-  reads: (w) => w.page.chat.markRead(),
+  reads: (w) => w.page.chat.marks.markRead(),
 };
 
 const named = (who, actions, run) =>

@@ -4,7 +4,7 @@ import { Hongyan } from '../../../sdk/js/hongyan.js';
 import { memoryStorage } from '../../../sdk/js/storage.js';
 import { announcesChange, hasMembers, parseKey } from '../../../web/model/conversation.js';
 import { Store } from '../../../web/model/store.js';
-import { servicesOf } from '../../../web/test/support/services.js';
+import { logIn, servicesOf } from '../../../web/test/support/services.js';
 import { QUICK } from '../../support/sdk-client.js';
 import { TestWebSocket } from '../../support/websocket.js';
 
@@ -29,7 +29,7 @@ export function deviceOf(node, device, storage = memoryStorage()) {
 /** Loads a page as page.js does. It makes no pauses between requests. `open` is the key of a conversation. */
 export async function loadPage(client, token, open = '') {
   const page = servicesOf(client, new Store(), { pace: 0 });
-  await page.chat.start(token);
+  await logIn(page.chat, token);
   await Promise.all([page.names.loadGroups(), page.profile.load()]);
   if (open) openIn(page, open);
 
@@ -42,7 +42,7 @@ export async function loadPage(client, token, open = '') {
 
 export function openIn({ store, chat }, key) {
   const { kind, target } = parseKey(key);
-  chat.openConversation(store.conversation(kind, target).key);
+  chat.open(store.conversation(kind, target).key);
 }
 
 function messageView(m, people) {

@@ -1,7 +1,7 @@
-/** The services of a page, connected as in page.js, without its views. */
+/** The services of a page, connected as in chat/assembly.js, without its views. */
 
 import { Changes } from '../../service/changes.js';
-import { Chat } from '../../service/chat.js';
+import { messaging } from '../../service/messaging.js';
 import { Groups } from '../../service/groups.js';
 import { Names } from '../../service/names.js';
 import { Presence } from '../../service/presence.js';
@@ -16,7 +16,7 @@ export function servicesOf(
   store,
   { attention = () => 'away', isVisible = () => true, pace = 1, renewToken } = {},
 ) {
-  const chat = new Chat(client, store, attention, renewToken);
+  const chat = messaging(client, store, attention, renewToken);
   const changes = new Changes(client, store);
   const names = new Names(client, store);
   const groups = new Groups(client, store, names);
@@ -27,6 +27,12 @@ export function servicesOf(
   const sync = new Sync(services, { showsChat: isVisible, showsThread: isVisible }, pace);
   const stop = () => [sync, presence, changes, chat].forEach((service) => service.stop());
   return { ...services, sync, stop };
+}
+
+/** Logs in and loads the conversations. */
+export async function logIn({ list }, token) {
+  list.store.welcome(await list.client.connect(token));
+  await list.refresh();
 }
 
 /** Moves the simulated clock of a test in steps, between which requests are answered. */

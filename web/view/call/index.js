@@ -207,12 +207,12 @@ export class CallView {
     const page = this.#page;
     const { key } = page.actions.conversation(keyOf(call.kind, call.target));
     this.#stopPlayer();
-    if (page.composer?.recording.hidden === false) page.ui.toast(page.ui.t('record.discarded'));
-    page.composer?.discardRecording();
+    if (page.views.composer?.recording.hidden === false) page.ui.toast(page.ui.t('record.discarded'));
+    page.views.composer?.discardRecording();
     this.#markRead(call);
     keepScreenOn(removal.signal);
 
-    if (key !== page.store.open && !page.only && page.ui.dialogs.length === 0) page.open(key, 'none');
+    if (key !== page.store.open && !page.store.only && page.ui.dialogs.length === 0) page.navigation.open(key, 'none');
     panel.expand();
   }
 
@@ -224,12 +224,13 @@ export class CallView {
   #markRead({ kind, target, id }) {
     const { store, chat } = this.#page;
     const c = store.conversations.get(keyOf(kind, target));
-    if (c?.unread === 1 && c.last?.id === id && !c.last.mine) chat.markReadTo(c.key, c.last.id);
+    if (c?.unread === 1 && c.last?.id === id && !c.last.mine) chat.marks.markReadTo(c.key, c.last.id);
   }
 
   /** @param {Call} call */
   #end(call) {
-    const { ui, store, alerts, composer } = this.#page;
+    const { ui, store, alerts } = this.#page;
+    const { composer } = this.#page.views;
     const hadFocus = this.#shown?.panel.hasFocus;
     this.#remove();
     // On a touch screen, the focus would open the keyboard.

@@ -176,7 +176,7 @@ class CardView {
       hasOptions: ui.has('options'),
       hasFriends: rights.grants('contacts'),
       canEdit: card !== null && rights.grants('profile'),
-      canWrite: !page.only && ui.has('new-chat') && !needsFriend && mayWrite,
+      canWrite: !page.store.only && ui.has('new-chat') && !needsFriend && mayWrite,
       penalties: labelsOf(this.#penalties()),
       reports: labelsOf(page.actions.reports(user)),
     };

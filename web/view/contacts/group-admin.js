@@ -66,7 +66,7 @@ export function editManagers(contacts, { target, managers }) {
     if (added.length) await sdk.hosted.setManagers(target, added);
   }
 
-  page.whenLoaded(page.names.load(managers), () =>
+  page.navigation.whenLoaded(page.names.load(managers), () =>
     pickPeople(contacts, {
       title: t('managers'),
       before: h('p', { class: 'hint picker-hint' }, t('managers.full')),

@@ -220,8 +220,8 @@ class GroupPanel {
     const personal = rows(
       row(t('card.remark'), remark || t('unset'), editRemark),
       row(t('nickname.own'), nickname || t('unset'), editNickname),
-      toggle(t('setting.mute'), dnd, (on) => attempt(ui, page.chat.setSettings(key, { dnd: on }))),
-      toggle(t('setting.pin'), pinned, (on) => attempt(ui, page.chat.setSettings(key, { pinned: on }))),
+      toggle(t('setting.mute'), dnd, (on) => attempt(ui, page.chat.settings.setSettings(key, { dnd: on }))),
+      toggle(t('setting.pin'), pinned, (on) => attempt(ui, page.chat.settings.setSettings(key, { pinned: on }))),
     );
     const management =
       isOwner &&

@@ -28,7 +28,9 @@ const GONE = { not_found: 'request.gone', not_allowed: 'request.gone', not_membe
 
 /** @param {Contacts} contacts @param {HostedGroup} group */
 export function showLink(contacts, group) {
-  contacts.page.whenLoaded(contacts.sdk.hosted.link(group.target), (first) => linkDialog(contacts, group, first));
+  contacts.page.navigation.whenLoaded(contacts.sdk.hosted.link(group.target), (first) =>
+    linkDialog(contacts, group, first),
+  );
 }
 
 /** @param {Contacts} contacts @param {HostedGroup} group @param {{link: string, expires: number}} first */

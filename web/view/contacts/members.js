@@ -113,7 +113,7 @@ export function newGroup(contacts) {
     return () => contacts.enter(key);
   }
 
-  page.whenLoaded(invitable(contacts), (lists) =>
+  page.navigation.whenLoaded(invitable(contacts), (lists) =>
     pickPeople(contacts, {
       ...lists,
       title: t('group.new'),
@@ -133,7 +133,7 @@ export function inviteMembers(contacts, target) {
   const key = keyOf(KIND.group, target);
   const known = page.groups.loadManyMembers(key).then(() => new Set(people.group(key)?.users));
 
-  page.whenLoaded(Promise.all([invitable(contacts), known]), ([lists, members]) =>
+  page.navigation.whenLoaded(Promise.all([invitable(contacts), known]), ([lists, members]) =>
     pickPeople(contacts, {
       ...lists,
       title: t('group.add'),

@@ -15,7 +15,7 @@ const EMAIL_LENGTH = 128;
 /** @param {Contacts} contacts @param {() => void} [saved] */
 export function editCard(contacts, saved) {
   const { page, sdk, store } = contacts;
-  page.whenLoaded(sdk.contacts.card(store.people.me.id), (card) => cardForm(contacts, card, saved));
+  page.navigation.whenLoaded(sdk.contacts.card(store.people.me.id), (card) => cardForm(contacts, card, saved));
 }
 
 /** @param {Contacts} contacts @param {Card} card the user's own @param {() => void} [saved] */

@@ -1,0 +1,82 @@
+/**
+ * What every chat has of contacts and hosted groups. The rest (contacts.js) is loaded only if the app has them.
+ */
+
+import { usersIn } from '../model/content.js';
+import { parts } from '../parts.js';
+import { markedPreview } from '../view/preview.js';
+
+/** @typedef {import('./contacts.js').Contacts} Contacts */
+
+export class ContactsLoader {
+  /** @type {Contacts | undefined} */
+  loaded;
+  #needs;
+  #isStopped = false;
+  /** What the last session has said about contacts, as JSON. */
+  #settings = '';
+
+  /** @param {ConstructorParameters<typeof import('./contacts.js').Contacts>[0]} needs */
+  constructor(needs) {
+    this.#needs = needs;
+  }
+
+  /** Whether the chat offers cards, friends and new hosted groups. */
+  get isOffered() {
+    const { sdk, ui } = this.#needs;
+    return sdk.contacts.settings !== null && ui.has('contacts');
+  }
+
+  /** Whether the app has contacts, and the session has a use for them or for hosted groups. */
+  get #isNeeded() {
+    const { sdk, store } = this.#needs;
+    return sdk.contacts.settings !== null && (store.rights.grants('contacts') || store.rights.grants('groups'));
+  }
+
+  /** @param {(contacts: Contacts) => unknown} use is called when their code is loaded */
+  use(use) {
+    return this.#needs.ui.attempt(this.#load().then(use));
+  }
+
+  async #load() {
+    const { Contacts } = await parts.contacts();
+    return (this.loaded ??= new Contacts(this.#needs, { usersIn, markedPreview }));
+  }
+
+  /** The page loads the code together with the list. The element shows its list first. */
+  connected() {
+    if (this.#isNeeded && this.#needs.ui.isPage) parts.contacts().catch(() => {});
+  }
+
+  ready() {
+    this.#followSettings();
+    this.#needs.sdk.addEventListener('live', () => this.#followSettings());
+  }
+
+  /** Each session says whether the app has contacts. After an error, the next session or the first use loads them. */
+  #followSettings() {
+    const { sdk, store } = this.#needs;
+    if (this.#isStopped) return;
+    if (this.#isNeeded) this.#load().catch(() => {});
+    else store.people.forgetHosted();
+
+    const settings = JSON.stringify(sdk.contacts.settings);
+    if (this.#settings && settings !== this.#settings) store.notify();
+    this.#settings = settings;
+  }
+
+  start() {
+    this.#needs.navigation.addEventListener('move', () => this.loaded?.showChats());
+  }
+
+  /** @param {import('./drawing.js').Changed} changed */
+  draw(changed) {
+    if (changed.has('all')) this.loaded?.reset();
+    this.loaded?.draw();
+  }
+
+  stop() {
+    this.#isStopped = true;
+    this.loaded?.hosted.stop();
+  }
+}

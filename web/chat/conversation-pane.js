@@ -1,0 +1,108 @@
+/**
+ * The pane with the open conversation: connects its views with the services. It does not import the other pane.
+ */
+
+import { parseKey } from '../model/conversation.js';
+import { parts } from '../parts.js';
+import { Composer } from '../view/composer.js';
+import { drawRestriction } from '../view/composer/restriction.js';
+import { SlowMode } from '../view/composer/slow-mode.js';
+import { drawHeader } from '../view/header.js';
+import { openMenu } from '../view/menu.js';
+import { preloadNear } from '../view/preload.js';
+import { thumbnailOf } from '../view/preview.js';
+import { ThreadView } from '../view/thread.js';
+import { messageActions } from './message-actions.js';
+
+/**
+ * @typedef {Parameters<typeof messageActions>[0] & import('./assembly.js').Needs<'reading' | 'groups'>} Needs
+ */
+
+/**
+ * @param {Needs} needs
+ * @returns {(changed: import('./drawing.js').Changed) => void}
+ */
+export function conversationPane(needs) {
+  const { ui, store, views, navigation, actions, chat, reading, contacts } = needs;
+  const { t, byId } = ui;
+  const thread = new ThreadView(ui, store, {
+    older: () => chat.history.loadOlder(),
+    newer: () => chat.history.loadNewer(),
+    newest: () => chat.history.leavePast(),
+    atEnd: () => reading.read(),
+    isWatched: () => reading.showsArrivals() && !chat.receiving.isCatchingUp,
+    greeting: () => (store.only || store.people.subject(store.open) ? ui.site.greeting : ''),
+    ...messageActions(needs),
+  });
+  const slowMode = new SlowMode(ui, store);
+  const composer = composerOf(needs, thread, slowMode);
+  views.thread = thread;
+  views.composer = composer;
+  store.heldId = () => thread.heldId ?? null;
+
+  const options = byId('options', HTMLElement);
+  options.addEventListener('click', () => openMenu(ui, options, actions.options(store.open), t('thread.options')));
+  byId('back', HTMLElement).addEventListener('click', () => navigation.close());
+  byId('log', HTMLElement).addEventListener('keydown', (e) => {
+    if (e.key !== 'Escape') return;
+    e.preventDefault();
+    composer.focus();
+  });
+  preloadNear(byId('emoji', HTMLElement), parts.emoji);
+  preloadNear(byId('record', HTMLElement), parts.recorder);
+
+  return (changed) => {
+    if (!changed.has('thread')) return;
+    if (changed.has('all')) {
+      thread.reset();
+      composer.resize();
+    }
+
+    const partner = () => store.people.partner(parseKey(store.open));
+    drawHeader(ui, store, {
+      info: () => actions.info(store.open),
+      card: contacts.isOffered ? () => actions.card(partner()) : null,
+      person: (otherwise) => actions.person(partner(), store.open, otherwise),
+    });
+
+    const c = store.conversations.get(store.open);
+    const befriend = contacts.isOffered ? (/** @type {string} */ user) => actions.befriend(user) : null;
+    if (c) drawRestriction(ui, store, c, { unblock: (user) => actions.block(user, false), befriend });
+    if (composer.form.hidden) composer.discardRecording();
+    composer.open(c?.key ?? '', c ? store.people.peer(c).name : '', c?.draft ?? '');
+    slowMode.draw();
+    thread.render();
+  };
+}
+
+/** @param {Needs} needs @param {ThreadView} thread @param {SlowMode} slowMode */
+function composerOf({ ui, store, navigation, actions, chat, uploads, memory, groups }, thread, slowMode) {
+  return new Composer(ui, {
+    send(type, content, options) {
+      thread.follow();
+      chat.sending.send(type, content, store.open, options);
+    },
+    attach(key, files, fields, options) {
+      thread.follow();
+      files.forEach((file, i) => uploads.send(key, file, i === 0 ? fields : {}, options));
+    },
+    record(key, recording, fields, options) {
+      thread.follow();
+      uploads.sendRecording(key, recording, fields, options);
+    },
+    typing: (what) => chat.typing.send(what),
+    obstacle: () => (slowMode.wait ? slowMode.text : ''),
+    draft: (key, draft, mentions) => memory.setDraft(key, draft, mentions),
+    mentions: (key, draft) => memory.mentions(key, draft),
+    members: () => actions.mentionable(),
+    loadMembers: () => groups.loadManyMembers(store.open).catch(() => {}),
+    leave: () => navigation.close(),
+    editLast: () => thread.editLast(),
+    reply: (key) => memory.reply(key),
+    keepReply: (key, reply) => memory.setReply(key, reply),
+    thumbnail(key, id) {
+      const item = store.threads.get(key)?.items.find((one) => id && one.id === id);
+      return item ? thumbnailOf(ui, item, store.people) : '';
+    },
+  });
+}
