@@ -262,7 +262,7 @@ describe('a public app', () => {
 
     await owner.page.reload();
     await owner.run((chat) => (chat.getToken = () => window.newToken()));
-    await notice(owner, '管理员撤回了一条消息');
+    await notice(owner, '管理员删除了一条消息');
     await Promise.all([member.leave(), owner.leave()]);
   });
 

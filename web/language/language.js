@@ -62,17 +62,29 @@ export class Texts extends EventTarget {
    *
    * @param {readonly string[]} tags
    * @param {unknown} [own]
-   * @returns {Promise<void>} rejects if the file cannot be loaded. The texts then stay as they are
+   * @returns {Promise<void>} rejects if the file cannot be loaded. The texts then stay as they are. If there are none
+   *   yet, English is tried first
    */
   use(tags, own) {
     const choice = chooseLanguage(tags, globalThis.navigator?.languages);
     /** @type {Promise<void>} */
-    const call = files[choice.language]().then(
-      (file) => (call === this.#newest ? this.#apply(choice, file.default, own) : this.#newest),
+    const call = this.#load(choice.language).then(
+      ({ language, table }) =>
+        call === this.#newest ? this.#apply({ ...choice, language }, table, own) : this.#newest,
       (e) => (call === this.#newest ? Promise.reject(e) : this.#newest),
     );
     this.#newest = call;
     return call;
+  }
+
+  /** @param {string} language @returns {Promise<{language: string, table: Table}>} */
+  async #load(language) {
+    try {
+      return { language, table: (await files[language]()).default };
+    } catch (e) {
+      if (this.isLoaded || language === 'en') throw e;
+      return this.#load('en');
+    }
   }
 
   /** @param {import('./locale.js').Choice} choice @param {Table} table @param {unknown} own */
@@ -91,7 +103,7 @@ export class Texts extends EventTarget {
     this.#choice = choice;
     this.#table = table;
     this.#own = new Map(usable);
-    this.#rules = rulesOf(choice, this.#own);
+    this.#rules = rulesOf(choice, this.lang);
     this.revision++;
     this.dispatchEvent(new Event('change'));
   }
@@ -105,17 +117,22 @@ export class Texts extends EventTarget {
     return this.#choice.language;
   }
 
-  /** The full tag, for `Intl` and the attribute `lang`. */
+  /** The full tag that is wanted, for `Intl`. */
   get locale() {
     return this.#choice.locale;
   }
 
   /**
-   * A language without a file falls back to English, which runs from left to right. The wanted language's direction
-   * then applies only if the site supplies texts.
+   * The tag of the texts that are shown, for the attribute `lang`. Where English replaces the wanted language, that is
+   * `en`, unless the site supplies texts.
    */
+  get lang() {
+    return this.#own.size > 0 ? this.locale : fileLocaleOf(this.#choice);
+  }
+
+  /** The direction of `lang`. */
   get direction() {
-    return this.language === 'en' && this.#own.size === 0 ? 'ltr' : this.#choice.direction;
+    return this.lang === 'en' ? 'ltr' : this.#choice.direction;
   }
 
   /** @param {string} key */
@@ -153,19 +170,21 @@ export class Texts extends EventTarget {
   }
 }
 
+/** The tag of the texts in the chosen file. @param {import('./locale.js').Choice} choice */
+const fileLocaleOf = ({ language, locale }) => (language === 'en' && !/^en\b/u.test(locale) ? 'en' : locale);
+
 /**
  * The rules for plurals, lists and numbers. If the wanted language has no file, the English texts keep English plurals,
  * while the site's own texts follow the wanted locale.
  *
  * @param {import('./locale.js').Choice} choice
- * @param {Map<string, Text>} own
+ * @param {string} lang
  */
-function rulesOf({ language, locale }, own) {
-  const fileLocale = language === 'en' && !/^en\b/u.test(locale) ? 'en' : locale;
+function rulesOf(choice, lang) {
   return {
-    filePlurals: new Intl.PluralRules(fileLocale),
-    ownPlurals: new Intl.PluralRules(locale),
-    lists: new Intl.ListFormat(own.size > 0 ? locale : fileLocale),
-    numbers: new Intl.NumberFormat(locale),
+    filePlurals: new Intl.PluralRules(fileLocaleOf(choice)),
+    ownPlurals: new Intl.PluralRules(choice.locale),
+    lists: new Intl.ListFormat(lang),
+    numbers: new Intl.NumberFormat(choice.locale),
   };
 }

@@ -7,7 +7,7 @@ import { files } from '../texts/index.js';
 /**
  * @typedef {object} Choice
  * @property {string} language the name of a file in texts/
- * @property {string} locale the full tag, for `Intl` and the attribute `lang`
+ * @property {string} locale the full tag, for `Intl`
  * @property {'ltr' | 'rtl'} direction
  */
 

@@ -27,20 +27,24 @@ const BASIC = {
 };
 /** The emoji that people use most, with everyday words that their keywords lack. @type {Record<string, string>} */
 const POPULAR = {
-  '😂': 'lol haha funny',
-  '❤️': 'love',
-  '👍': 'like yes ok good',
-  '👎': 'dislike no bad',
-  '😊': 'happy',
+  '😂': 'lol haha funny 哈哈 笑哭 爆笑 ㅋㅋ',
+  '❤️': 'love 爱心 愛心 喜欢 喜歡 好き 사랑',
+  '👍': 'like yes ok good 点赞 按讚 好的 いいね 了解 좋아요',
+  '👎': 'dislike no bad 差评 差評 だめ 싫어요',
+  '😊': 'happy 开心 開心 うれしい 嬉しい 행복',
   '🙂': 'happy',
-  '😢': '',
-  '😮': 'wow surprised',
-  '🙏': 'thank you',
-  '👋': 'hello hi bye',
-  '🎉': 'congrats congratulations',
+  '😢': '难过 難過 かなしい 悲しい ㅠㅠ',
+  '😮': 'wow surprised 惊讶 驚訝 びっくり 놀람',
+  '🙏': 'thank you 谢谢 謝謝 ありがとう お願い 감사',
+  '👋': 'hello hi bye 你好 再见 再見 こんにちは バイバイ 안녕',
+  '🎉': 'congrats congratulations 恭喜 おめでとう 축하',
 };
 /** The letter A of the pairs of letters that form flags. */
 const FLAG_A = 0x1f1e6;
+/** From a hiragana to its katakana, in code points. */
+const KANA_DISTANCE = 0x60;
+/** Chinese and Japanese have no spaces, so a word can begin anywhere in a keyword. */
+const UNSPACED = /^[\p{Script=Han}\p{Script=Katakana}]/u;
 
 /** Some emoji without names, for a node that has no list or cannot be reached. @returns {Emoji[]} */
 export function basicEmoji() {
@@ -58,8 +62,15 @@ export function countryOf(emoji) {
   return [...emoji].map((letter) => String.fromCharCode((letter.codePointAt(0) ?? 0) - FLAG_A + 65)).join('');
 }
 
+/** Japanese is typed in hiragana, but many keywords are in katakana. @param {string} text */
+const inKatakana = (text) =>
+  text.replace(/[ぁ-ゖ]/gu, (kana) => String.fromCharCode(kana.charCodeAt(0) + KANA_DISTANCE));
+
 /** @param {string} text */
-const wordsOf = (text) => fold(text).match(/[^\s_:,]+/gu) ?? [];
+const wordsOf = (text) => inKatakana(fold(text)).match(/[^\s_:,]+/gu) ?? [];
+
+/** @param {string} word @param {string} start */
+const hasStart = (word, start) => (UNSPACED.test(start) ? word.includes(start) : word.startsWith(start));
 
 /**
  * The emoji in whose names or keywords each word of the query begins a word. Those with exactly that name come first,
@@ -87,5 +98,5 @@ function rankOf({ emoji, name, aliases, keywords = [] }, wanted) {
   const words = [...names.flat(), ...[...keywords, POPULAR[emoji] ?? ''].flatMap(wordsOf)];
   if (names.some((nameWords) => nameWords.join() === wanted.join())) return 3;
   if (wanted.every((word) => words.includes(word))) return 2;
-  return wanted.every((start) => words.some((word) => word.startsWith(start))) ? 1 : 0;
+  return wanted.every((start) => words.some((word) => hasStart(word, start))) ? 1 : 0;
 }

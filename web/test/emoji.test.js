@@ -41,6 +41,25 @@ test('a popular emoji comes first, and has everyday words', () => {
   assert.deepEqual(['herz', 'love', 'like'].map(found), ['❤️💌', '❤️', '👍']);
 });
 
+test('Chinese and Japanese are found inside a keyword, in either kana, and by everyday words', () => {
+  const list = [
+    ['💙', '蓝心', '青いハート'],
+    ['❤️', '红心', '赤いハート'],
+    ['🐈', 'ネコ'],
+    ['👍', 'サムズアップ'],
+  ].map(([emoji, ...keywords]) => ({ emoji, name: '', aliases: [], keywords }));
+  for (const [query, expected] of [
+    ['心', '❤️💙'],
+    ['ハート', '❤️💙'],
+    ['ねこ', '🐈'],
+    ['爱心', '❤️'],
+    ['いいね', '👍'],
+  ]) {
+    const found = findEmoji(list, query).map(({ emoji }) => emoji);
+    assert.equal(found.join(''), expected, query);
+  }
+});
+
 test('a flag names its country', () => {
   assert.deepEqual(['🇹🇷', '🏁'].map(countryOf), ['TR', '']);
 });

@@ -52,6 +52,26 @@ for (const [language, table] of Object.entries(tables)) {
   });
 }
 
+test('each key has a sentence of context', () => {
+  const contexts = JSON.parse(read('../../scripts/manual/reference/text-contexts.json'));
+  assert.deepEqual(Object.keys(contexts).sort(), Object.keys(tables.en).sort());
+  for (const [key, context] of Object.entries(contexts)) assert.match(context, /\S \S.*\.$/u, key);
+});
+
+test('different actions on a message or a person have different words', () => {
+  const menus = [
+    ['message.remove', 'message.recall', 'message.unpin', 'moderate.delete', 'call.again'],
+    ['card.block', 'ban.send', 'mute.send', 'setting.mute', 'group.remove.yes'],
+    ['thread.unblock', 'ban.lift', 'mute.lift', 'setting.unmute'],
+  ];
+  for (const [language, table] of Object.entries(tables)) {
+    for (const keys of menus) {
+      const words = keys.map((key) => table[key]);
+      assert.deepEqual([...new Set(words)], words, language);
+    }
+  }
+});
+
 test('a tag chooses the same file as for the labels of notifications', () => {
   for (const [language, tags] of Object.entries(tagsByLanguage))
     for (const tag of tags) assert.equal(chooseLanguage([tag]).language, language, tag);
@@ -140,4 +160,26 @@ test('the newest choice wins, and a file that does not arrive changes nothing', 
   t.mock.method(files, 'fr', () => Promise.reject(new Error('offline')));
   await assert.rejects(texts.use(['fr']), /offline/);
   assert.deepEqual([texts.language, texts.t('close')], ['en', 'Close']);
+});
+
+test('a first file that does not arrive is replaced by English, until it arrives', async (t) => {
+  const arabic = t.mock.method(files, 'ar', () => Promise.reject(new Error('offline')));
+  const texts = await textsIn('ar-EG');
+  assert.deepEqual([texts.t('close'), texts.lang, texts.direction, texts.locale], ['Close', 'en', 'ltr', 'ar-EG']);
+
+  arabic.mock.restore();
+  await texts.use(['ar-EG']);
+  assert.deepEqual([texts.t('close'), texts.lang, texts.direction], [tables.ar.close, 'ar-EG', 'rtl']);
+});
+
+test('lang names the texts that are shown, and the locale stays the wanted one', async () => {
+  for (const [tag, own, lang] of [
+    ['de-AT', null, 'de-AT'],
+    ['en-GB', null, 'en-GB'],
+    ['is-IS', null, 'en'],
+    ['is-IS', { close: 'Loka' }, 'is-IS'],
+  ]) {
+    const texts = await textsIn(tag, own);
+    assert.deepEqual([texts.lang, texts.locale], [lang, tag]);
+  }
 });

@@ -1,7 +1,10 @@
-/** The reference of the chat's texts, from its English file. */
+/** The reference of the chat's texts, from its English file and their contexts. */
 
 import english from '../../../web/texts/en.json' with { type: 'json' };
 import { code, escape, table } from './markdown.js';
+import contexts from './text-contexts.json' with { type: 'json' };
+
+const CONTEXTS = new Map(Object.entries(contexts));
 
 /** The sections, each with the first words of its keys. All other texts are in the last. */
 const TOPICS = {
@@ -40,8 +43,8 @@ function cellOf(text) {
 export function textsReference() {
   const sections = Object.keys(TOPICS).map((title) => {
     const own = Object.entries(english).filter(([key]) => topicOf(key) === title);
-    const rows = own.map(([key, text]) => [code(key), cellOf(text)]);
-    return `## ${title}\n\n${table(['key', 'English text'], rows)}`;
+    const rows = own.map(([key, text]) => [code(key), cellOf(text), escape(CONTEXTS.get(key) ?? '')]);
+    return `## ${title}\n\n${table(['key', 'English text', 'context'], rows)}`;
   });
   return sections.join('\n\n');
 }
