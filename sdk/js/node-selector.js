@@ -11,6 +11,7 @@
  * Pure: time and randomness are arguments.
  */
 
+import { backoff } from './backoff.js';
 import { isClearlyNearer, parseName, parseNodeUrl, parseNodes, parseStoredNodes, rankNodes } from './nodes.js';
 
 /** @typedef {import('./nodes.js').NodeInfo} NodeInfo */
@@ -182,7 +183,7 @@ export class NodeSelector {
   #measureAfterFailure(now) {
     if (now - this.#welcomeAt >= this.#times.measurementMaxAge) this.#failures = 0;
     const { measureAfterFailure, measureInterval } = this.#times;
-    this.measureAt = now + this.#around(Math.min(measureAfterFailure * 2 ** this.#failures, measureInterval));
+    this.measureAt = now + this.#around(backoff(this.#failures, measureAfterFailure, measureInterval));
     this.#failures += 1;
     this.#measuredAt = 0;
   }

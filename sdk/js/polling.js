@@ -17,6 +17,7 @@
  * pages of other origins need no preflight requests.
  */
 
+import { backoff } from './backoff.js';
 import { utf8Length } from './message.js';
 import { PollSlots } from './poll-slots.js';
 import { TIMING } from './timing.js';
@@ -98,8 +99,8 @@ export class PollTransport {
   #redirected = false; // `hello` was redirected, so later requests can be, too
   #usePost = false; // for polls that carry nothing
   #longestWait; // how long the server may delay a poll, ms
-  /** The next pause of a tab without a slot, ms. `#endPause` ends the current one. */
-  #pause = FIRST_PAUSE;
+  /** The pauses of a tab without a slot since the last frame. `#endPause` ends the current one. */
+  #pauses = 0;
   #endPause = () => {};
 
   /**
@@ -164,7 +165,7 @@ export class PollTransport {
 
       failures = 0;
       this.#queue.shift();
-      this.#pause = FIRST_PAUSE;
+      this.#pauses = 0;
       this.#endPause();
       if (reply.json.frames.length > 0) this.#listener?.frames(reply.json.frames);
     }
@@ -276,7 +277,7 @@ export class PollTransport {
       if (carried) this.#queue.splice(0, carried.count);
       this.#seq = reply.json.seq;
       if (reply.json.frames.length > 0) {
-        this.#pause = FIRST_PAUSE;
+        this.#pauses = 0;
         await this.#deliver(reply.json.frames, hasSlot);
         continue;
       }
@@ -349,8 +350,7 @@ export class PollTransport {
    */
   async #rest() {
     await new Promise((resolve) => {
-      const timer = setTimeout(resolve, this.#pause);
-      this.#pause = Math.min(this.#pause * 2, this.#times.maxPollPause);
+      const timer = setTimeout(resolve, backoff(this.#pauses++, FIRST_PAUSE, this.#times.maxPollPause));
       this.#endPause = () => resolve(clearTimeout(timer));
     });
   }
@@ -369,7 +369,7 @@ export class PollTransport {
       this.#listener?.frames([json]); // the session decides whether the error is final
       return this.#end(problem);
     }
-    const delay = (0.5 + this.#random() / 2) * this.#times.requestRetryDelay * 2 ** failures;
+    const delay = (0.5 + this.#random() / 2) * backoff(failures, this.#times.requestRetryDelay);
     if (this.#listener) await new Promise((resolve) => setTimeout(resolve, delay));
   }
 

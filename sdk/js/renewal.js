@@ -8,6 +8,7 @@
  * Pure: time is an argument.
  */
 
+import { backoff } from './backoff.js';
 import { isJwt } from './token.js';
 
 /** @typedef {import('./errors.js').HongyanError} HongyanError */
@@ -56,7 +57,7 @@ export class Renewal {
     // The first new token is requested at once, unless the last renewal was less than `renewalDelay` ago. Otherwise,
     // tokens that expire as soon as their session begins would cause a tight loop.
     if (this.#tokens === 0) return Math.max(0, this.#renewedAt + this.#delay - now);
-    return this.#delay * 2 ** (this.#tokens - 1);
+    return backoff(this.#tokens - 1, this.#delay);
   }
 
   /** The application has returned a token. */

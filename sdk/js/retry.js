@@ -3,6 +3,8 @@
  * when the page or app is shown or hidden.
  */
 
+import { backoff } from './backoff.js';
+
 /** First and longest pause before the next attempt, ms. */
 const FIRST_PAUSE = 1000;
 const MAX_PAUSE = 60_000;
@@ -10,7 +12,7 @@ const MAX_PAUSE = 60_000;
 export class Retry {
   #lifecycle;
   #isPlanned = false;
-  #pause = FIRST_PAUSE;
+  #pauses = 0;
 
   /** @param {import('./link.js').Options['lifecycle']} [lifecycle] default: the document */
   constructor(lifecycle) {
@@ -21,7 +23,7 @@ export class Retry {
   async run(attempt) {
     try {
       await attempt();
-      this.#pause = FIRST_PAUSE;
+      this.#pauses = 0;
     } catch (error) {
       this.#plan(attempt);
       throw error;
@@ -46,8 +48,7 @@ export class Retry {
     };
 
     listen('addEventListener');
-    const timer = setTimeout(retry, this.#pause);
+    const timer = setTimeout(retry, backoff(this.#pauses++, FIRST_PAUSE, MAX_PAUSE));
     Object(timer).unref?.(); // it must not keep a Node.js process alive
-    this.#pause = Math.min(2 * this.#pause, MAX_PAUSE);
   }
 }

@@ -8,6 +8,8 @@
  * Pure: time and randomness are arguments.
  */
 
+import { backoff } from './backoff.js';
+
 /** A transport is avoided after this many sessions in a row that got no answer. */
 const MAX_MUTE_SESSIONS = 2;
 
@@ -95,7 +97,7 @@ export class TransportSelector {
 
   /** Returns the delay before the next round of attempts, ms. Each call doubles its upper limit. */
   nextDelay() {
-    const limit = Math.min(this.#times.maxRetryDelay, this.#times.retryDelay * 2 ** this.#retries);
+    const limit = backoff(this.#retries, this.#times.retryDelay, this.#times.maxRetryDelay);
     this.#retries += 1;
     return this.#random() * limit;
   }

@@ -7,6 +7,7 @@
  * the *identity* of a token stands for its user and app.
  */
 
+import { backoff } from '../../sdk/js/backoff.js';
 import { Link } from '../../sdk/js/link.js';
 import { expiryOf, identityOf, isJwt, ownerOf } from '../../sdk/js/token.js';
 import { code, needsNewToken } from '../base/errors.js';
@@ -50,7 +51,7 @@ export class Session {
   #misses = 0;
   /** Whether the node has ended the last session before its time. */
   #wasEnded = false;
-  #pause = FIRST_PAUSE;
+  #pauses = 0;
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   #timer;
   #earlySocket = new EarlySocket();
@@ -140,7 +141,7 @@ export class Session {
       const who = await this.link.connect(tried);
       if (turn !== this.#turn) return false;
 
-      this.#pause = FIRST_PAUSE;
+      this.#pauses = 0;
       this.#resumed();
       this.owner.connected(who);
       return true;
@@ -241,8 +242,8 @@ export class Session {
     this.#disconnect();
     this.owner.changed('failed', failureOf(e));
     if (!PASSING.has(code(e))) return;
-    this.#timer = setTimeout(() => this.connect(code(e) === 'banned' ? this.token : ''), this.#pause);
-    this.#pause = Math.min(2 * this.#pause, MAX_PAUSE);
+    const pause = backoff(this.#pauses++, FIRST_PAUSE, MAX_PAUSE);
+    this.#timer = setTimeout(() => this.connect(code(e) === 'banned' ? this.token : ''), pause);
   }
 
   /**

@@ -6,6 +6,7 @@
  * whether to try again, to begin anew, or to give up.
  */
 
+import { backoff } from '../backoff.js';
 import { HongyanError } from '../errors.js';
 import { hasShortPause, pauseAfter } from '../waiting.js';
 
@@ -75,8 +76,8 @@ class Upload {
   hasFailed = false;
   /** When the first error after the last progress has occurred. Infinity: there was no such error. */
   failingSince = Infinity;
-  /** The pause after the next error. */
-  pause = MIN_PAUSE;
+  /** The pauses since the last progress. */
+  pauses = 0;
   /** The highest `loaded` that `onProgress` has got. -1 lets the first report of 0 bytes pass. */
   #shown = -1;
   #onProgress;
@@ -106,7 +107,7 @@ class Upload {
     if (received > this.received) {
       this.received = received;
       this.failingSince = Infinity;
-      this.pause = MIN_PAUSE;
+      this.pauses = 0;
     }
   }
 
@@ -230,8 +231,7 @@ export class Files {
     }
     // A temporary error: try again after a growing pause.
     if (TEMPORARY.has(code) && waited < upload.patienceWith(code)) {
-      await sleep(upload.pause * (0.5 + Math.random()), signal);
-      upload.pause = Math.min(2 * upload.pause, MAX_PAUSE);
+      await sleep(backoff(upload.pauses++, MIN_PAUSE, MAX_PAUSE) * (0.5 + Math.random()), signal);
       return;
     }
 

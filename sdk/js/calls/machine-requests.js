@@ -7,6 +7,8 @@
  * Pure: time is an argument.
  */
 
+import { backoff } from '../backoff.js';
+
 /** @typedef {import('../errors.js').HongyanError} HongyanError */
 /** @typedef {{t: string, kind: number, target: string, id: string, [field: string]: unknown}} Frame */
 
@@ -25,7 +27,7 @@ export function isTemporary({ t }, { code }) {
 }
 
 export class Requests {
-  /** @type {Map<string, {frame: Frame, sendAt: number, pause: number, until: number}>} `sendAt` Infinity: in flight */
+  /** @type {Map<string, {frame: Frame, sendAt: number, pauses: number, until: number}>} `sendAt` Infinity: in flight */
   #pending = new Map();
 
   /** Adds a request, unless one of its type is pending for the same call. @param {number} now @param {Frame} frame */
@@ -33,7 +35,7 @@ export class Requests {
     if (this.#pending.has(keyOf(frame))) return;
 
     const until = frame.t === 'call_relay' ? Infinity : now + PATIENCE;
-    this.#pending.set(keyOf(frame), { frame, sendAt: now, pause: FIRST_PAUSE, until });
+    this.#pending.set(keyOf(frame), { frame, sendAt: now, pauses: 0, until });
   }
 
   /** Stops repeating the requests of a call, except the one that ends it. @param {string} id */
@@ -50,7 +52,7 @@ export class Requests {
    */
   resume(now) {
     for (const request of this.#pending.values()) {
-      request.pause = FIRST_PAUSE;
+      request.pauses = 0;
       if (request.frame.t === 'call_end') request.until = now + PATIENCE;
       if (request.sendAt !== Infinity) request.sendAt = now;
     }
@@ -84,8 +86,8 @@ export class Requests {
     }
 
     if (request) {
-      request.sendAt = now + Math.max(request.pause, error.retryAfter ?? 0);
-      request.pause = Math.min(2 * request.pause, MAX_PAUSE);
+      const pause = backoff(request.pauses++, FIRST_PAUSE, MAX_PAUSE);
+      request.sendAt = now + Math.max(pause, error.retryAfter ?? 0);
     }
     return false;
   }

@@ -5,6 +5,7 @@
  * addresses the WebView may load, and replaces a WebView whose page has failed.
  */
 
+import { backoff } from '../backoff.js';
 import { HongyanError } from '../errors.js';
 import { BRIDGE_VERSION, ChatBridge } from './chat-bridge.js';
 
@@ -55,7 +56,7 @@ export class ChatHost {
   #waiting = [];
   /** Replaces the WebView, after a failure or if the page stays silent. @type {ReturnType<typeof setTimeout> | undefined} */
   #timer;
-  #retryMs = FIRST_RETRY_MS;
+  #retries = 0;
   #hasFailed = false;
   /** Why no page will listen, so that a call must not wait. @type {Error | null} */
   #endReason = null;
@@ -153,8 +154,7 @@ export class ChatHost {
 
     this.#detach();
     this.#hasFailed = true;
-    this.#timer = setTimeout(() => this.reload(), this.#retryMs);
-    this.#retryMs = Math.min(2 * this.#retryMs, LONGEST_RETRY_MS);
+    this.#timer = setTimeout(() => this.reload(), backoff(this.#retries++, FIRST_RETRY_MS, LONGEST_RETRY_MS));
     this.#shell.replaceWebView(true);
 
     const error = new HongyanError('load_failed', `${this.pageUrl} is not available: ${reason}`);
@@ -225,7 +225,7 @@ export class ChatHost {
   /** The page listens, for the first time or after it has reloaded itself. */
   #onLoaded() {
     clearTimeout(this.#timer);
-    this.#retryMs = FIRST_RETRY_MS;
+    this.#retries = 0;
     this.#closeBridge();
 
     const bridge = new ChatBridge((text) => this.#webView?.postMessage(text));

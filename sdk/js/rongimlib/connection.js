@@ -1,5 +1,6 @@
 /** The connection of the page: selects the node, reports the connection status, and runs operations of the engine. */
 
+import { backoff } from '../backoff.js';
 import { Client } from '../api/client.js';
 import { Link } from '../link.js';
 import { memoryStorage } from '../storage.js';
@@ -232,7 +233,7 @@ class Connection {
     this.#node = (this.#node + 1) % this.#nodes.length;
     this.#failures += 1;
     const rounds = this.#failures / this.#nodes.length;
-    this.#open(Number.isInteger(rounds) ? Math.random() * Math.min(MAX_RETRY_DELAY, RETRY_DELAY * 2 ** (rounds - 1)) : 0);
+    this.#open(Number.isInteger(rounds) ? Math.random() * backoff(rounds - 1, RETRY_DELAY, MAX_RETRY_DELAY) : 0);
   }
 
   /** @param {string} userId */
