@@ -24,8 +24,9 @@ const FILES = IS_EMBED
   : ['app.js', 'preload.js', 'page.css', 'logo.svg'];
 /** The parts of parts.js that the page can use without a network. */
 const PARTS = [IS_EMBED ? 'element' : 'page', 'contacts', 'dialogs', 'pictures', 'attachments', 'emoji', 'recorder'];
-/** The files of the languages. The worker keeps those that the page has used. */
+/** The files of the languages. The worker keeps those that the page has used, and English in place of the others. */
 const LANGUAGE_FILE = /sdk\/chat\/texts\/[\w-]+\.js$/;
+const ENGLISH = 'sdk/chat/texts/en.js';
 const CACHE_PREFIX = `hongyan ${PAGE} `;
 const CACHE = CACHE_PREFIX + ASSETS;
 /** The stored page is used if the network takes longer, ms. */
@@ -46,7 +47,7 @@ async function oldCaches() {
 async function earlierLanguages() {
   const names = await oldCaches();
   const requests = await Promise.all(names.map(async (name) => (await caches.open(name)).keys()));
-  return new Set(requests.flat().flatMap(({ url }) => LANGUAGE_FILE.exec(url) ?? []));
+  return requests.flat().flatMap(({ url }) => LANGUAGE_FILE.exec(url) ?? []);
 }
 
 async function install() {
@@ -57,7 +58,8 @@ async function install() {
 
   // The whole form is for a page of another version, and for a lean form that a node of another version has sent.
   const parts = PARTS.flatMap((name) => [`sdk/chat/${name}.js`, `sdk/chat/whole/${name}.js`]);
-  const files = [...FILES, ...parts, ...(await earlierLanguages())];
+  const languages = new Set([ENGLISH, ...(await earlierLanguages())]);
+  const files = [...FILES, ...parts, ...languages];
   const cache = await caches.open(CACHE);
   await cache.addAll(files.map((name) => ASSETS + name));
   await cache.put(PAGE, html);

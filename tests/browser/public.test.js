@@ -71,7 +71,7 @@ describe('a public app', () => {
     await mo.page.locator('.line', { hasText: 'Pay Eve' }).click({ button: 'right' });
     await mo.page.getByRole('menuitem', { name: 'Delete for everyone' }).click();
     await agree(mo);
-    await notice(bo, 'An administrator recalled a message');
+    await notice(bo, 'A moderator deleted a message');
 
     await act(mo.message('Buy followers'), 'Mute the sender…');
     await dialog(mo, 'Mute Eve').waitFor();

@@ -126,7 +126,7 @@ export class Shell {
     const { host, activeElement } = this.root;
     const hadFocus = this.panel.contains(activeElement);
 
-    Object.assign(this.box, { lang: texts.locale, dir: texts.direction });
+    Object.assign(this.box, { lang: texts.lang, dir: texts.direction });
     this.box.dataset.theme = theme;
     this.box.classList.toggle('shell-floating', isFloating);
     this.box.classList.toggle('shell-full', isFullScreen);

@@ -67,7 +67,7 @@ test('the history shows who has recalled a message, and nothing of a deleted one
     messages: [recalled(1), recalled(2, { admin: true }), deleted],
     more: false,
   });
-  assert.deepEqual(lines(), ['bo recalled a message', 'An administrator recalled a message']);
+  assert.deepEqual(lines(), ['bo recalled a message', 'A moderator deleted a message']);
 
   store.mergeConversation({ kind: 3, target: 'club', unread: 0, last: deleted });
   assert.equal(store.latest(CLUB).message.id, 'm002');

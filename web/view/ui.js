@@ -156,7 +156,7 @@ export class Ui extends EventTarget {
   /** Inserts the texts that elements name in `data-t…` attributes. */
   applyTexts() {
     const { t, frame } = this;
-    frame.lang = this.texts.locale;
+    frame.lang = this.texts.lang;
     frame.dir = this.texts.direction;
     for (const el of frame.querySelectorAll('[data-t]')) setText(el, t(el.getAttribute('data-t') ?? ''));
     for (const el of frame.querySelectorAll('[data-t-label]')) {

@@ -97,7 +97,11 @@ export class App extends Person {
       const { active } = (await navigator.serviceWorker.getRegistration()) ?? {};
       const names = (await caches.keys()).filter((name) => name.includes('/embed '));
       const files = names.length === 1 ? await (await caches.open(names[0])).keys() : [];
-      return active?.state === 'activated' && files.some(({ url }) => url.includes('/texts/'));
+      const used = performance
+        .getEntriesByType('resource')
+        .flatMap(({ name }) => /\/texts\/[\w-]+\.js/.exec(name) ?? []);
+      const isKept = (file) => files.some(({ url }) => url.endsWith(file));
+      return active?.state === 'activated' && ['/texts/en.js', ...used].every(isKept);
     };
     await until(() => this.page.evaluate(hasFiles), 'the worker has the files');
   }
