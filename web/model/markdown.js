@@ -7,7 +7,7 @@
  * A text is *growing* while it is streamed. Its last block may then be incomplete, and is read as if it were complete.
  */
 
-import { parseInline } from './inline.js';
+import { parseInline, plainText } from './inline.js';
 
 /** @typedef {import('./inline.js').Part} Part */
 
@@ -92,6 +92,35 @@ function rowOf(line, columns) {
  */
 export function parseMarkdown(text, isGrowing = false) {
   return new BlockParser(text.split(/\r\n?|\n/u), isGrowing, 0).parse();
+}
+
+/**
+ * The plain form of Markdown: a line for each of its lines that has words. `crates/plain` makes the same on the node.
+ *
+ * @param {string} text
+ * @param {boolean} [isGrowing] more text will follow, or has been cut off
+ */
+export function plainForm(text, isGrowing = false) {
+  const lines = parseMarkdown(text, isGrowing).map(wordsIn).join('\n').split('\n');
+  return lines.map((line) => line.trimEnd()).filter(Boolean).join('\n');
+}
+
+/** An item loses its bullet. It keeps its number, which can be a year or a rank. @param {Part} part @returns {string} */
+function wordsIn(part) {
+  if (typeof part === 'string') return part;
+  switch (part.tag) {
+    case 'ol':
+      return part.children.map((item) => `${/** @type {{value?: number}} */ (item).value ?? 1}. ${wordsIn(item)}`).join('\n');
+    case 'ul':
+    case 'li':
+    case 'blockquote':
+    case 'table':
+      return part.children.map(wordsIn).join('\n');
+    case 'tr':
+      return part.children.map(wordsIn).filter(Boolean).join(' ');
+    default:
+      return plainText(part);
+  }
 }
 
 class BlockParser {

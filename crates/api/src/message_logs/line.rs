@@ -17,6 +17,8 @@ struct Line<'a> {
     group_id: &'a str,
     classname: &'a str,
     content: Option<&'a RawValue>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    plain_text: Option<String>,
     date_time: String,
     timestamp: u64,
     #[serde(rename = "msgUID")]
@@ -37,6 +39,7 @@ pub(super) fn write(out: &mut Vec<u8>, item: &Item, offset: i32) {
         group_id: if message.kind.is_between_two() { "" } else { &message.to },
         classname: &message.class,
         content: serde_json::from_slice(message.content.json()).ok(),
+        plain_text: hongyan_plain::text(message, &message.content),
         date_time: format!("{}.{:03}", datetime(message.at, offset), message.at.millis() % 1_000),
         timestamp: message.at.millis(),
         id: item.concerned().message.to_string(),

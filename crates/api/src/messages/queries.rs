@@ -201,7 +201,7 @@ fn describe(item: &Item, target: &str) -> Option<Value> {
         keys.map(|(key, (value, at))| (&**key, json!({"v": value, "ts": at.millis()}))).collect();
     let has_expansion = expansion.as_object().is_some_and(|keys| !keys.is_empty());
 
-    Some(json!({
+    let mut fields = json!({
         "targetId": target,
         "fromUserId": message.from.id(),
         "messageUID": id.to_string(),
@@ -210,7 +210,9 @@ fn describe(item: &Item, target: &str) -> Option<Value> {
         "content": message.content.text(),
         "expansion": has_expansion,
         "extraContent": if has_expansion { expansion.to_string() } else { String::new() },
-    }))
+    });
+    hongyan_plain::add_to(&mut fields, message, &message.content);
+    Some(fields)
 }
 
 call! {

@@ -36,6 +36,8 @@ shapes! {
         "objectName": String,
         /// Usually a JSON object as a text.
         "content": String,
+        /// Only for Markdown: the text without its marks.
+        "plainText": Option<String>,
         /// Whether it has an expansion.
         "expansion": bool,
         /// The expansion: a JSON object as a text. Empty if there is none.

@@ -96,6 +96,7 @@ fn contents_of_any_form_have_a_text() {
 fn streams_and_captions_are_shown_like_texts() {
     for (class, content, expected) in [
         ("RC:StreamMsg", json!({"content": "42"}), "ann: 42"),
+        ("RC:TxtMsg", json!({"content": "# Hi\n**Bo**", "format": "markdown"}), "ann: Hi\nBo"),
         ("RC:ImgMsg", json!({"content": "/9j/", "caption": "Rome"}), "ann: [Image] Rome"),
         ("RC:SightMsg", json!({"caption": "Rome"}), "ann: [Video] Rome"),
         ("RC:FileMsg", json!({"name": "a.pdf", "caption": "Sign it"}), "ann: [File] Sign it"),

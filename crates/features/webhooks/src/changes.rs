@@ -82,10 +82,12 @@ impl MessageName {
         });
         let Some(content) = content else { return Ok(None) };
 
+        let content = read::quotes::shown_content(view, app, self.conversation(app), content)?;
+
         let mut fields = self.json();
         fields["objectName"] = json!(message.class);
-        fields["content"] =
-            json!(read::quotes::shown_content(view, app, self.conversation(app), content)?.text());
+        fields["content"] = json!(content.text());
+        hongyan_plain::add_to(&mut fields, message, &content);
         Ok(Some(fields))
     }
 }

@@ -293,6 +293,9 @@ fn message_form(id: MessageId, message: &Message, lists: Lists) -> String {
         .extend_pairs(message.push_texts())
         .extend_pairs(call_field(&message.marks))
         .extend_pairs(receivers(&message.only, lists));
+    if let Some(text) = hongyan_plain::text(message, &message.content) {
+        form.append_pair(hongyan_plain::FIELD, &text);
+    }
     if message.flags.has(Flags::RECALLED) {
         form.append_pair("recalled", "true");
     }

@@ -75,6 +75,7 @@ fn entry(
         },
         "time": now.millis(),
     });
+    hongyan_plain::add_to(&mut entry["message"], message, &content);
     if let Some(subject) =
         read::subject(view, &GroupKey::new(conversation.kind, target))?.filter(read::Subject::has_card)
     {

@@ -1,0 +1,113 @@
+//! The *plain form* of a message in Markdown: its words without the marks. Notifications show it, and back ends
+//! get it as `plainText`.
+//!
+//! It reads the dialect of the chat page, and both pass `markdown` of `sdk/back-end-vectors.json`. A parser for
+//! CommonMark would turn `2*3*4` into `234`, and leave the stars in `**注意：**请看`.
+
+mod blocks;
+mod inline;
+mod marks;
+
+use hongyan_core::model::{
+    Content, Message,
+    json::{parse_content, scalar},
+};
+use serde_json::Value;
+
+/// The name under which back ends get the plain form.
+pub const FIELD: &str = "plainText";
+
+/// The plain form of a message with this content, which an edit can have replaced. `None` unless chats draw it
+/// as Markdown.
+#[must_use]
+pub fn text(message: &Message, content: &Content) -> Option<String> {
+    text_of(&message.class, message.is_streamed(), content.json())
+}
+
+/// Adds the plain form, if there is one, to the JSON object of a message.
+pub fn add_to(fields: &mut Value, message: &Message, content: &Content) {
+    if let Some(text) = text(message, content) {
+        fields[FIELD] = text.into();
+    }
+}
+
+fn text_of(class: &str, is_streamed: bool, json: &[u8]) -> Option<String> {
+    let is_stream_class = match class {
+        "RC:StreamMsg" => true,
+        "RC:TxtMsg" | "RC:ReferenceMsg" => false,
+        _ => return None,
+    };
+    // Ordinary texts are not parsed.
+    if !is_stream_class && !is_streamed && !str::from_utf8(json).ok()?.contains("markdown") {
+        return None;
+    }
+
+    // Some clients encode a content twice, and others send a bare text.
+    let content = match parse_content(json) {
+        Value::String(text) => match parse_content(&text) {
+            inner if !inner["content"].is_null() => inner,
+            _ => Value::from_iter([("content", text)]),
+        },
+        content => content,
+    };
+    let is_markdown = match scalar(&content["format"]).as_str() {
+        "" if is_stream_class => content["type"] != "text",
+        "" => is_streamed,
+        format => format == "markdown",
+    };
+    is_markdown.then(|| blocks::plain_form(&scalar(&content["content"])))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use proptest::{collection::vec, prelude::*, sample::select};
+    use serde_json::json;
+
+    #[test]
+    fn the_vectors_have_the_plain_form_of_the_page() {
+        let vectors: Value =
+            serde_json::from_str(include_str!("../../../sdk/back-end-vectors.json")).unwrap();
+        for vector in vectors["markdown"].as_array().unwrap() {
+            assert_eq!(blocks::plain_form(&scalar(&vector["source"])), vector["text"], "{}", vector["about"]);
+        }
+    }
+
+    #[test]
+    fn only_what_chats_draw_as_markdown_has_a_plain_form() {
+        let marked = json!({"content": "*a*", "format": "markdown"});
+        for (class, is_streamed, content, expected) in [
+            ("RC:TxtMsg", false, marked.clone(), Some("a")),
+            ("RC:ReferenceMsg", false, marked.to_string().into(), Some("a")),
+            ("RC:TxtMsg", true, json!({"content": "*a*"}), Some("a")),
+            ("RC:StreamMsg", false, json!("*a*"), Some("a")),
+            ("RC:TxtMsg", false, json!({"content": "*markdown*"}), None),
+            ("RC:TxtMsg", true, json!({"content": "*a*", "format": "text"}), None),
+            ("RC:StreamMsg", false, json!({"content": "*a*", "type": "text"}), None),
+            ("App:Note", true, marked, None),
+        ] {
+            let text = text_of(class, is_streamed, content.to_string().as_bytes());
+            assert_eq!(text.as_deref(), expected, "{class} {content}");
+        }
+    }
+
+    const MARKS: &[&str] = &[
+        "*", "**", "_", "~~", "~~~", "`", "```", "\\", "\\[", "\\]", "$", "$$", "[", "![", "]", "(", ")",
+        "<", ">", "#", "|", "-", "==", "1.", "[x] ", " ", "\t", "\n", "\r", "\u{3000}", "&lt;", "C:", "/",
+        ".", "www.", "a",
+    ];
+
+    proptest! {
+        #[test]
+        fn no_word_is_lost_among_any_marks(parts in vec((vec(select(MARKS), 0..6), any::<bool>()), 0..30)) {
+            let word = |has_word: &bool| if *has_word { "雁" } else { "" };
+            let source: String = parts.iter().map(|(marks, has_word)| marks.concat() + word(has_word)).collect();
+            let plain = blocks::plain_form(&source);
+
+            // The rest of a fence's line names the language of the code.
+            if !source.contains("```") && !source.contains("~~~") {
+                prop_assert_eq!(plain.matches('雁').count(), source.matches('雁').count());
+            }
+        }
+    }
+}
