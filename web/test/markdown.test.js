@@ -3,9 +3,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import MarkdownIt from 'markdown-it';
+import vectors from '../../sdk/back-end-vectors.json' with { type: 'json' };
 import { forSeeds } from '../../tests/support/random.js';
-import { plainText } from '../model/inline.js';
-import { parseMarkdown } from '../model/markdown.js';
+import { parseMarkdown, plainForm } from '../model/markdown.js';
 
 const markdownIt = new MarkdownIt();
 
@@ -146,9 +146,8 @@ const FIGURES =
   );
 
 test('figures, paths and formulas keep all characters, also beside each other and beside emphasis', () => {
-  const shown = (text) => parseMarkdown(text).map(plainText).join('').trim();
   const lost = FIGURES.flatMap((one) => FIGURES.map((other) => `${one} and ${other}`)).filter(
-    (text) => shown(`*a* **b** ${text} **c**`) !== `a b ${text} c`,
+    (text) => plainForm(`*a* **b** ${text} **c**`) !== `a b ${text} c`,
   );
   assert.deepEqual(lost, []);
   for (const text of [
@@ -164,10 +163,14 @@ test('figures, paths and formulas keep all characters, also beside each other an
     '>$100',
     '* * * * * /bin/run',
   ])
-    assert.equal(shown(text), text);
+    assert.equal(plainForm(text), text);
   assert.equal(ours('| a | b |\n|-|-|\n| |x| | $\\|x\\|$ |'), 'table(tr(th(a)th(b))tr(td(|x|)td($\\|x\\|$)))');
   assert.equal(
     ours('**30*40*50cm**, **/etc/hosts**, **.env**, **src/**'),
     'p(strong(30*40*50cm), strong(/etc/hosts), strong(.env), strong(src/))',
   );
+});
+
+test('the plain form is the one that the node makes', () => {
+  for (const { about, source, text } of vectors.markdown) assert.equal(plainForm(source), text, about);
 });

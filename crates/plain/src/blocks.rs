@@ -67,11 +67,11 @@ impl<'a> Reader<'a> {
         let text = line.trim();
         let can_nest = self.depth < MAX_DEPTH;
         match text {
-            _ if let Some(fence) = fence(text) => Start::Code { fence },
+            _ if let Some(fence) = fence(line) => Start::Code { fence },
             "$$" => Start::Formula { end: "$$" },
             "\\[" => Start::Formula { end: "\\]" },
             _ if let Some(title) = heading(line) => Start::Heading(title),
-            _ if indent(line) < 4 && is_rule(text) => Start::Rule,
+            _ if is_rule(without_margin(line)) => Start::Rule,
             _ if can_nest && quoted(line).is_some() => Start::Quote,
             _ if can_nest && let Some((number, text)) = item(line) => Start::Item { number, text },
             _ if text.contains('|') && self.lines.get(1).is_some_and(|next| is_dashes(next)) => Start::Table,
@@ -147,7 +147,7 @@ impl<'a> Reader<'a> {
         let mut previous = text;
         let rest = self.take(|reader, line| {
             let is_after_text =
-                previous.trim().starts_with(|c| c != '|' && c != '#') && fence(previous.trim()).is_none();
+                previous.trim().starts_with(|c| c != '|' && c != '#') && fence(previous).is_none();
             previous = line;
             line.trim().is_empty()
                 || indent(line) >= outer + 2
@@ -201,13 +201,19 @@ fn unindent(line: &str, mut columns: usize) -> &str {
     })
 }
 
-fn fence(text: &str) -> Option<&str> {
+/// Up to three spaces can precede a marker.
+fn without_margin(line: &str) -> &str {
+    &line[run(line, ' ').len().min(3)..]
+}
+
+fn fence(line: &str) -> Option<&str> {
+    let text = line.trim_start_matches([' ', '\t']);
     let ticks = Some(run(text, '`')).filter(|ticks| !text[ticks.len()..].contains('`'));
     ticks.into_iter().chain([run(text, '~')]).find(|fence| fence.len() >= 3)
 }
 
 fn heading(line: &str) -> Option<&str> {
-    let text = unindent(line, 3);
+    let text = without_margin(line);
     let (hashes, title) = text.split_at(run(text, '#').len());
     let is_heading = (1..=6).contains(&hashes.len()) && (title.is_empty() || title.starts_with([' ', '\t']));
     let title = title.trim();
@@ -215,14 +221,16 @@ fn heading(line: &str) -> Option<&str> {
 }
 
 fn is_rule(text: &str) -> bool {
-    ['-', '*', '_']
-        .into_iter()
-        .any(|mark| text.chars().all(|c| c == mark || c == ' ') && text.matches(mark).count() >= 3)
+    ['-', '*', '_'].into_iter().any(|mark| {
+        text.starts_with(mark)
+            && text.chars().all(|c| c == mark || c == ' ')
+            && text.matches(mark).count() >= 3
+    })
 }
 
 /// The text after the marker of a quote. `>5` and `>=` are comparisons instead.
 fn quoted(line: &str) -> Option<&str> {
-    let text = unindent(line, 3).strip_prefix('>')?;
+    let text = without_margin(line).strip_prefix('>')?;
     let amount = text.strip_prefix(['-', '+', '.', '$', '¥', '€', '£']).unwrap_or(text);
     let is_comparison = text.starts_with('=') || amount.starts_with(|c: char| c.is_ascii_digit());
     (!is_comparison).then(|| text.strip_prefix(' ').unwrap_or(text))

@@ -200,7 +200,8 @@ fn is_web_address(text: &str) -> bool {
 
 /// The web address with which a text begins, as far as it is ASCII. Single marks within it are text.
 fn address(text: &str) -> Option<&str> {
-    if !is_web_address(text) && !text.starts_with("www.") {
+    let is_bare = text.strip_prefix("www.").is_some_and(|host| host.starts_with(char::is_alphanumeric));
+    if !is_web_address(text) && !is_bare {
         return None;
     }
 

@@ -45,12 +45,14 @@ function asText(value) {
  * Returns the text of a message, or `''` if it has none. A user has written it, so escape it in HTML.
  *
  * @param {{objectName?: string, msgType?: string, classname?: string, type?: string, content?: unknown,
- *   message?: object}} message from a webhook, the server API or the SDK; or an event that has one
+ *   plainText?: string, message?: object}} message from a webhook, the server API or the SDK; or an event that has one
  * @returns {string}
  */
 export function messageText(message) {
   if (Array.isArray(message)) throw new TypeError('Pass one message or event, not a list.');
   if (typeof message.message === 'object' && message.message) return messageText(message.message);
+  // The node adds this to a message in Markdown.
+  if (typeof message.plainText === 'string') return message.plainText;
 
   const className = message.objectName ?? message.msgType ?? message.classname ?? message.type ?? '';
   const content = members(message.content);

@@ -35,6 +35,10 @@ final class Message
         if (is_array($message['message'] ?? null)) {
             return self::text($message['message']);
         }
+        // The node adds this to a message in Markdown.
+        if (is_string($message['plainText'] ?? null)) {
+            return $message['plainText'];
+        }
 
         $class = $message['objectName'] ?? $message['msgType'] ?? $message['classname'] ?? '';
         $content = self::members($message['content'] ?? null);

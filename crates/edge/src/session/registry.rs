@@ -3,7 +3,7 @@
 use super::{Client, Session, open::SIGNED_OUT};
 use crate::{Edge, protocol::errors::Code, session::End};
 use hongyan_config::Limits;
-use hongyan_core::{account::token_digest, model::UserKey, replica::SessionId};
+use hongyan_core::{account::token_digest, model::UserKey, replica::SessionId, token::Introduction};
 use hongyan_http_server::connections::network;
 use hongyan_support::throttle::Throttle;
 use parking_lot::Mutex;
@@ -29,7 +29,7 @@ struct Sessions {
     all: HashMap<SessionId, Arc<Session>>,
     /// The sessions by the low half of their token's digest, so that a logout finds them without a scan.
     by_token: BTreeSet<(u64, SessionId)>,
-    per_user: HashMap<UserKey, usize>,
+    per_user: HashMap<UserKey, Vec<Arc<Session>>>,
     per_network: HashMap<IpAddr, usize>,
     warnings: Throttle,
 }
@@ -57,13 +57,12 @@ impl SessionRegistry {
         let token = token_key(session);
         let mut sessions = self.sessions.lock();
 
-        let of_user = sessions.per_user.get(user).copied().unwrap_or_default();
-        if of_user >= self.max_per_user {
+        let of_user = sessions.per_user.get(user).map_or_default(Vec::as_slice);
+        if of_user.len() >= self.max_per_user {
             // A device may connect again while its old session is still being closed. Even that ends at twice
             // the limit, which allows one replacement for each session.
-            let is_reconnect =
-                sessions.all.values().any(|open| open.client.user == *user && open.client.device == *device);
-            if !is_reconnect || of_user >= 2 * self.max_per_user {
+            let is_reconnect = of_user.iter().any(|open| open.client.device == *device);
+            if !is_reconnect || of_user.len() >= 2 * self.max_per_user {
                 return Err(LimitExceeded::User);
             }
         }
@@ -81,7 +80,7 @@ impl SessionRegistry {
             return Err(LimitExceeded::Address);
         }
 
-        *sessions.per_user.entry(user.clone()).or_default() += 1;
+        sessions.per_user.entry(user.clone()).or_default().push(session.clone());
         *sessions.per_network.entry(network).or_default() += 1;
         sessions.by_token.insert(token);
         sessions.all.insert(session.id, session.clone());
@@ -96,13 +95,26 @@ impl SessionRegistry {
             return false;
         }
         sessions.by_token.remove(&token);
-        decrement(&mut sessions.per_user, &session.client.user);
+        if let Some(of_user) = sessions.per_user.get_mut(&session.client.user) {
+            of_user.retain(|open| open.id != session.id);
+            if of_user.is_empty() {
+                sessions.per_user.remove(&session.client.user);
+            }
+        }
         decrement(&mut sessions.per_network, &network(session.client.address));
         true
     }
 
     pub fn get(&self, id: SessionId) -> Option<Arc<Session>> {
         self.sessions.lock().all.get(&id).cloned()
+    }
+
+    /// What the newest JWT among a user's sessions says about the user.
+    pub fn introduction(&self, user: &UserKey) -> Option<Introduction> {
+        let sessions = self.sessions.lock();
+        let introductions =
+            sessions.per_user.get(user)?.iter().filter_map(|open| open.login.introduction.as_deref());
+        introductions.max_by_key(|introduction| introduction.created).cloned()
     }
 
     pub fn len(&self) -> usize {

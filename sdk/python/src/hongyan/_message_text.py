@@ -28,6 +28,9 @@ def message_text(message: Mapping[str, Any]) -> str:
         raise TypeError("Pass one message or event, not a list.")
     if isinstance(inner := message.get("message"), Mapping):
         return message_text(inner)
+    # The node adds this to a message in Markdown.
+    if isinstance(plain := message.get("plainText"), str):
+        return plain
 
     class_name = message.get("objectName") or message.get("msgType") or message.get("classname") or ""
     content = members(message.get("content"))

@@ -159,7 +159,7 @@ function testRealNode(name, driver, options, site) {
     const scope = { groups: true, private: [8], rooms: {} };
     const ann = await app.connectWith(await run('token', { userId: 'ann', options: { name: '安', scope } }));
     assert.equal(ann.welcome.name, '安');
-    await ann.say(group('bike'), 'Still for sale? 🚲');
+    await ann.say(group('bike'), '**Still** for sale? 🚲', { content: { content: '**Still** for sale? 🚲', format: 'markdown' } });
     assert.equal(await ann.outcome(say(to('7'), 'hi')), 'out_of_scope');
 
     // Both kinds of webhook bodies.
@@ -175,6 +175,12 @@ function testRealNode(name, driver, options, site) {
     const { messageUID } = messageUIDs[0];
     const { message } = await call('message/get', { userId: 'ann', conversationType: 3, targetId: 'bike', messageUID });
     assert.equal(await run('text', { message }), 'Yes');
+
+    for (const { about, source, text } of VECTORS.markdown) {
+      const sent = await call('message/group/publish', { ...answer, content: { content: source, format: 'markdown' } });
+      const wanted = { userId: 'ann', conversationType: 3, targetId: 'bike', messageUID: sent.messageUIDs[0].messageUID };
+      assert.equal(await run('text', await call('message/get', wanted)), text, about);
+    }
 
     const { url } = await call('file/upload', { name: 'a b.bin', userId: null }, '00ff0d0a');
     const download = await fetch(new URL(url, app.node.url));
