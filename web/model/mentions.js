@@ -15,6 +15,12 @@ export const EVERYBODY = '*';
 const ALL = 1;
 const SOME = 2;
 
+/** A character of a word. In the excepted scripts, the next word or a particle follows without a space. */
+const IN_WORD = String.raw`(?![\p{scx=Han}\p{scx=Hira}\p{scx=Kana}\p{sc=Hang}\p{sc=Thai}\p{sc=Lao}\p{sc=Khmr}\p{sc=Mymr}])[\p{L}\p{M}\p{N}_]`;
+const ENDS_IN_WORD = new RegExp(`${IN_WORD}$`, 'u');
+/** `Ann-Marie` and `ann.lee` are one word each. */
+const CONTINUES_WORD = new RegExp(`^[-.]?${IN_WORD}`, 'u');
+
 /** @param {unknown} content @returns {string[]} ids of the mentioned users; `EVERYBODY`: all members */
 export function mentionedUsers(content) {
   const info = readMentions(content);
@@ -41,22 +47,30 @@ export function mentionQuery(text, caret) {
 }
 
 /**
- * The member whose whole name the user has just typed after an `@`, followed by a space. There is none if another member has this name, or
- * within code.
+ * The member whose whole name after an `@` the user has just completed, or ended with a space or punctuation. There is none
+ * if another member has this name, or within code.
  *
  * @template {Named} T
  * @param {string} text
- * @param {number} caret
+ * @param {number} start where the typed characters begin
+ * @param {number} caret where they end
  * @param {T[]} people
  * @returns {{person: T, from: number} | null}
  */
-export function typedMention(text, caret, people) {
-  const before = text.slice(0, caret);
+export function typedMention(text, start, caret, people) {
+  const before = text.slice(0, start);
   const from = Math.max(before.lastIndexOf('@'), before.lastIndexOf('＠'));
   if (from < 0 || mentionQuery(text, from + 1)?.from !== from || before.split('\x60').length % 2 === 0) return null;
-  const typed = before.slice(from + 1);
-  const exact = people.filter(({ name }) => `${name} ` === typed);
-  const [person, other] = exact.length ? exact : people.filter(({ name }) => `${name} `.toLowerCase() === typed.toLowerCase());
+
+  const written = (/** @type {T} */ { name }) => text.slice(from + 1, from + 1 + name.length);
+  const named = people.filter((one) => {
+    const to = from + 1 + one.name.length;
+    const isTouched = one.name !== '' && start <= to && to <= caret;
+    return isTouched && written(one).toLowerCase() === one.name.toLowerCase() && isNameAt(text, from + 1, written(one));
+  });
+  const longest = named.filter(({ name }) => named.every((other) => other.name.length <= name.length));
+  const exact = longest.filter((one) => written(one) === one.name);
+  const [person, other] = exact.length ? exact : longest;
   return person && !other ? { person, from } : null;
 }
 
@@ -109,7 +123,7 @@ export function findMentions(text, people) {
 /** Whether the text has this name at this position, and not only as the beginning of a longer word. @param {string} text @param {number} at @param {string} name */
 function isNameAt(text, at, name) {
   if (!text.startsWith(name, at)) return false;
-  return !/[\p{Script=Latin}\p{N}]$/u.test(name) || !/^[\p{Script=Latin}\p{N}]/u.test(text.slice(at + name.length));
+  return !ENDS_IN_WORD.test(name) || !CONTINUES_WORD.test(text.slice(at + name.length));
 }
 
 /**

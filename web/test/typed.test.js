@@ -63,9 +63,20 @@ test('a chosen mention moves with its text, and ends when its name is changed', 
 
 test('a typed name is a mention only if it is whole and unique, and not part of a link or of code', () => {
   const people = ['Ann', 'Bo', 'Bo Li', '王伟', '王伟'].map((name, i) => ({ id: `u${i}`, name }));
-  const typed = (text) => typedMention(text, text.length, people)?.person.name;
+  const typed = (text) => typedMention(text, text.length - 1, text.length, people)?.person.name;
   assert.deepEqual(['hi @Ann ', '@Bo Li ', '＠Ann ', '@Bo '].map(typed), ['Ann', 'Bo Li', 'Ann', 'Bo']);
   assert.deepEqual(['@An ', '@王伟 ', 'https://x.example/@Ann ', '`see @Ann ', 'mail@Ann '].filter(typed), []);
+});
+
+test('a name ends where a word ends, in all scripts', () => {
+  const people = ['Bob', 'Иван', 'علي', 'राम', '王伟', '철수'].map((name) => ({ id: name, name }));
+  const typed = (text) => typedMention(text, text.length - 1, text.length, people)?.person.name;
+  const ended = ['@Bob,', '@bob:', 'ok @Bob?', "@Bob'", '@Bob', '@Bob好', '@Иван!', '@علي،', '@राम।', '@王伟，', '@王伟你', '@철수님'];
+  assert.deepEqual(ended.filter((text) => !typed(text)), []);
+
+  const continued = ['@Bobb', '@Bob_', '@Bob2', '@Bob-J', '@Bob.s', '@Ивано', '@علية', '@रामा'];
+  assert.deepEqual(continued.filter((text) => typed(text) || findMentions(text, people).length), []);
+  assert.equal(typed('@Bob, h'), undefined, 'the name was not typed just now');
 });
 
 test('a name that is being typed can have spaces, and a typed name any case', () => {
@@ -79,7 +90,7 @@ test('a name that is being typed can have spaces, and a typed name any case', ()
   ]);
 
   const people = ['tất cả', 'bo', 'Bo'].map((name) => ({ id: name, name }));
-  const typed = (text) => typedMention(text, text.length, people)?.person.name;
+  const typed = (text) => typedMention(text, text.length - 1, text.length, people)?.person.name;
   assert.deepEqual(['@Tất cả ', '@bo ', '@Bo ', '@BO '].map(typed), ['tất cả', 'bo', 'Bo', undefined]);
 });
 

@@ -9,6 +9,7 @@ import { afterChange, EVERYBODY, findMentions, matching, mentionQuery, typedMent
 import { fill, h, reveal } from './dom.js';
 
 /** @typedef {import('./ui.js').Ui} Ui */
+/** @typedef {import('../model/mentions.js').Mention} Mention */
 /** @typedef {import('../model/types.js').Person & {symbol?: 'people', alias?: string}} Person `alias`: the user's remark, which the text does not get */
 
 /** Maximum number of members in the list. */
@@ -20,7 +21,7 @@ export class MentionList {
   #selected = 0;
   /** Whether the user is typing a name, and has not closed the list. */
   #isWanted = false;
-  /** The members whom the user has chosen, and the text in which they have these places. @type {import('../model/mentions.js').Mention[]} */
+  /** The members whom the user has chosen, and the text in which they have these places. @type {Mention[]} */
   chosen = [];
   #text = '';
 
@@ -40,7 +41,7 @@ export class MentionList {
     place.append(this.list);
     input.setAttribute('aria-autocomplete', 'list');
     input.setAttribute('aria-controls', 'mentions');
-    input.addEventListener('input', (e) => this.#changed(/** @type {InputEvent} */ (e).data));
+    input.addEventListener('input', (e) => this.#changed(/** @type {InputEvent} */ (e)));
     for (const name of ['input', 'click']) input.addEventListener(name, () => this.update());
     input.addEventListener('input', () => this.#query() && loadMembers());
     input.addEventListener('blur', () => this.#close());
@@ -49,24 +50,42 @@ export class MentionList {
   /** The ids of the chosen members, in the order of the text. A typed name can have become a longer one, such as Bo and Bo Li. */
   get users() {
     const found = this.chosen.some(({ typed }) => typed) ? findMentions(this.#text, this.members()) : [];
-    const longer = (/** @type {import('../model/mentions.js').Mention} */ one) => (one.typed && found.find(({ from, to }) => from === one.from && to > one.to)) || one;
+    const longer = (/** @type {Mention} */ one) => (one.typed && found.find(({ from, to }) => from === one.from && to > one.to)) || one;
     return this.chosen.toSorted((a, b) => a.from - b.from).map((one) => longer(one).id);
   }
 
-  /** Replaces the text of the field. @param {string} text @param {import('../model/mentions.js').Mention[]} [chosen] */
+  /** Replaces the text of the field. @param {string} text @param {Mention[]} [chosen] */
   setText(text, chosen = []) {
     this.input.value = this.#text = text;
     this.chosen = chosen;
     this.#close();
   }
 
-  /** @param {string | null} typed */
-  #changed(typed) {
+  /** @param {InputEvent} e */
+  #changed({ data, inputType }) {
     const { value, selectionStart: caret } = this.input;
     this.chosen = afterChange(this.chosen, this.#text, value, caret);
     this.#text = value;
-    const found = typed === ' ' && typedMention(value, caret, this.members());
-    if (found && !this.chosen.some(({ from }) => from === found.from)) this.#choose(found.person, found.from, true);
+
+    const isTyped = inputType === 'insertText' || inputType === 'insertCompositionText';
+    const found = isTyped && data && typedMention(value, caret - data.length, caret, this.members());
+    if (found && !this.chosen.some(({ from, typed }) => from === found.from && !typed)) this.#accept(found.person, found.from);
+  }
+
+  /** Makes a typed name a mention. Once it has ended, it gets the member's spelling. @param {Person} person @param {number} from */
+  #accept(person, from) {
+    const { input } = this;
+    const mention = `@${person.name}`;
+    const to = from + mention.length;
+    if (to < input.selectionStart && !input.value.startsWith(mention, from)) input.setRangeText(mention, from, to, 'preserve');
+    this.#add(this.chosen, { from, to, id: person.id, typed: true });
+  }
+
+  /** @param {Mention[]} others @param {Mention} mention replaces one at the same place */
+  #add(others, mention) {
+    this.chosen = [...others.filter(({ from }) => from !== mention.from), mention];
+    this.#text = this.input.value;
+    this.input.dispatchEvent(new Event('input'));
   }
 
   /** Shows the members that match the text before the cursor. */
@@ -126,16 +145,15 @@ export class MentionList {
     reveal(this.list.querySelector('[aria-selected="true"]'), this.list);
   }
 
-  /** @param {Person} person @param {number} [from] position of the `@` @param {boolean} [typed] */
-  #choose(person, from = this.#query()?.from, typed = false) {
+  /** @param {Person} person */
+  #choose(person) {
+    const from = this.#query()?.from;
     if (from === undefined) return;
     const { input } = this;
     const mention = `@${person.name}`;
     input.setRangeText(`${mention} `, from, input.selectionStart, 'end');
-    const others = afterChange(this.chosen, this.#text, input.value, input.selectionStart).filter((one) => one.from !== from);
-    this.chosen = [...others, { from, to: from + mention.length, id: person.id, typed }];
-    this.#text = input.value;
-    input.dispatchEvent(new Event('input'));
+    const others = afterChange(this.chosen, this.#text, input.value, input.selectionStart);
+    this.#add(others, { from, to: from + mention.length, id: person.id, typed: false });
   }
 
   /** @param {KeyboardEvent} e @returns {boolean} whether the key was for the list */
