@@ -79,7 +79,8 @@ const bareLink = ({ text, href }) => (href ? { tag: 'a', href, bare: true, child
 /** The text without its formatting. @param {Part} part @returns {string} */
 export function plainText(part) {
   if (typeof part === 'string') return part;
-  return part.tag === 'br' ? '\n' : part.children.map(plainText).join('');
+  const isInline = ['code', 'em', 'strong', 'del', 'a'].includes(part.tag);
+  return part.children.map(plainText).join('') + (isInline ? '' : ' ');
 }
 
 /** Links cannot contain links. @param {Part} part @returns {Part} */

@@ -7,7 +7,7 @@
  * A text is *growing* while it is streamed. Its last block may then be incomplete, and is read as if it were complete.
  */
 
-import { parseInline, plainText } from './inline.js';
+import { parseInline } from './inline.js';
 
 /** @typedef {import('./inline.js').Part} Part */
 
@@ -102,7 +102,10 @@ export function parseMarkdown(text, isGrowing = false) {
  */
 export function plainForm(text, isGrowing = false) {
   const lines = parseMarkdown(text, isGrowing).map(wordsIn).join('\n').split('\n');
-  return lines.map((line) => line.trimEnd()).filter(Boolean).join('\n');
+  return lines
+    .map((line) => line.trimEnd())
+    .filter(Boolean)
+    .join('\n');
 }
 
 /** An item loses its bullet. It keeps its number, which can be a year or a rank. @param {Part} part @returns {string} */
@@ -110,7 +113,9 @@ function wordsIn(part) {
   if (typeof part === 'string') return part;
   switch (part.tag) {
     case 'ol':
-      return part.children.map((item) => `${/** @type {{value?: number}} */ (item).value ?? 1}. ${wordsIn(item)}`).join('\n');
+      return part.children
+        .map((item) => `${/** @type {{value?: number}} */ (item).value ?? 1}. ${wordsIn(item)}`)
+        .join('\n');
     case 'ul':
     case 'li':
     case 'blockquote':
@@ -118,8 +123,10 @@ function wordsIn(part) {
       return part.children.map(wordsIn).join('\n');
     case 'tr':
       return part.children.map(wordsIn).filter(Boolean).join(' ');
+    case 'br':
+      return '\n';
     default:
-      return plainText(part);
+      return part.children.map(wordsIn).join('');
   }
 }
 

@@ -71,11 +71,30 @@ test('a typed name is a mention only if it is whole and unique, and not part of 
 test('a name ends where a word ends, in all scripts', () => {
   const people = ['Bob', 'Иван', 'علي', 'राम', '王伟', '철수'].map((name) => ({ id: name, name }));
   const typed = (text) => typedMention(text, text.length - 1, text.length, people)?.person.name;
-  const ended = ['@Bob,', '@bob:', 'ok @Bob?', "@Bob'", '@Bob', '@Bob好', '@Иван!', '@علي،', '@राम।', '@王伟，', '@王伟你', '@철수님'];
-  assert.deepEqual(ended.filter((text) => !typed(text)), []);
+  const ended = [
+    '@Bob,',
+    '@bob:',
+    'ok @Bob?',
+    "@Bob'",
+    '@Bob',
+    '@Bob好',
+    '@Иван!',
+    '@علي،',
+    '@राम।',
+    '@王伟，',
+    '@王伟你',
+    '@철수님',
+  ];
+  assert.deepEqual(
+    ended.filter((text) => !typed(text)),
+    [],
+  );
 
   const continued = ['@Bobb', '@Bob_', '@Bob2', '@Bob-J', '@Bob.s', '@Ивано', '@علية', '@रामा'];
-  assert.deepEqual(continued.filter((text) => typed(text) || findMentions(text, people).length), []);
+  assert.deepEqual(
+    continued.filter((text) => typed(text) || findMentions(text, people).length),
+    [],
+  );
   assert.equal(typed('@Bob, h'), undefined, 'the name was not typed just now');
 });
 

@@ -148,7 +148,8 @@ impl Digest {
         }
 
         let content = hongyan_core::model::json::parse_content(message.content.json());
-        let text = hongyan_plain::text(message, &message.content).unwrap_or_else(|| first_text(&content, text_members));
+        let text = hongyan_plain::text(message, &message.content)
+            .unwrap_or_else(|| first_text(&content, text_members));
         let Mentioned { users: mentioned, everybody } = Mentioned::in_message(message);
         let for_mentioned = if message.flags.has(Flags::MENTIONED) {
             scalar(&content["mentionedInfo"]["mentionedContent"])

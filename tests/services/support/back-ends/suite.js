@@ -159,7 +159,9 @@ function testRealNode(name, driver, options, site) {
     const scope = { groups: true, private: [8], rooms: {} };
     const ann = await app.connectWith(await run('token', { userId: 'ann', options: { name: '安', scope } }));
     assert.equal(ann.welcome.name, '安');
-    await ann.say(group('bike'), '**Still** for sale? 🚲', { content: { content: '**Still** for sale? 🚲', format: 'markdown' } });
+    await ann.say(group('bike'), '**Still** for sale? 🚲', {
+      content: { content: '**Still** for sale? 🚲', format: 'markdown' },
+    });
     assert.equal(await ann.outcome(say(to('7'), 'hi')), 'out_of_scope');
 
     // Both kinds of webhook bodies.
@@ -178,7 +180,12 @@ function testRealNode(name, driver, options, site) {
 
     for (const { about, source, text } of VECTORS.markdown) {
       const sent = await call('message/group/publish', { ...answer, content: { content: source, format: 'markdown' } });
-      const wanted = { userId: 'ann', conversationType: 3, targetId: 'bike', messageUID: sent.messageUIDs[0].messageUID };
+      const wanted = {
+        userId: 'ann',
+        conversationType: 3,
+        targetId: 'bike',
+        messageUID: sent.messageUIDs[0].messageUID,
+      };
       assert.equal(await run('text', await call('message/get', wanted)), text, about);
     }
 
