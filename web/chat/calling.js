@@ -52,7 +52,7 @@ export class Calling {
     return this.ringsIn(m) && isInvitation(m, this.page.store.now());
   }
 
-  /** Rings if a record is an invitation. @param {import('../../sdk/js/message.js').Message} record */
+  /** Rings if a record is an invitation. @param {import('../../sdk/js/host/types.js').Message} record */
   notice(record) {
     if (this.ringsFor(record)) this.#withView((view) => view.notice(record));
   }

@@ -180,7 +180,7 @@ export class Contacts {
     return this.ui.attempt(this.#load().then((views) => views.showPreview(this, link)));
   }
 
-  /** @param {import('../../sdk/js/api/client.js').MessageRef} item @param {boolean} on */
+  /** @param {import('../../sdk/js/host/types.js').MessageRef} item @param {boolean} on */
   pin(item, on) {
     const pinning = this.hosted.after(item.target, this.sdk.hosted.pin(item, on));
     return pinning.catch((e) => this.ui.toast(e.code === 'full' ? this.ui.t('pins.full') : this.ui.explain(e)));

@@ -3,7 +3,7 @@
  * messages, and those that wait for an upload. `referMsgUid` is the id of the quoted message.
  */
 
-import { smallestUlid, ulidTime } from '../../sdk/js/ulid.js';
+import { smallestUlid, ulidTime } from '../../sdk/js/host/values.js';
 import { keyOf, parseKey } from '../model/conversation.js';
 import { isGone, withoutQuote } from '../model/replies.js';
 

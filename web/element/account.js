@@ -2,7 +2,7 @@
  * An *account* is one user of one app. It finds that user's data in the browser's storage without a token.
  */
 
-import { appOf, identityOf, ownerOf } from '../../sdk/js/token.js';
+import { appOf, identityOf, ownerOf } from '../../sdk/js/host/values.js';
 import { local } from '../base/storage.js';
 import { scopeOf } from './scope.js';
 

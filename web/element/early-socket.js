@@ -3,7 +3,7 @@
  * token, the device name and the code of the chat are on their way.
  */
 
-import { socketUrl } from '../../sdk/js/transports.js';
+import { socketUrl } from '../../sdk/js/host/link.js';
 
 /** An unused socket is closed after this time, ms. By default, the node waits longer for `hello`. */
 const LIFETIME = 5000;

@@ -6,8 +6,7 @@
  * limited, or ''.
  */
 
-import { Client } from '../../sdk/js/api/client.js';
-import { readNotification } from '../../sdk/js/push/notification.js';
+import { Client, readNotification } from '../../sdk/js/host/client.js';
 import { code } from '../base/errors.js';
 import { layersOf } from '../chat/layers.js';
 import { keyOf, KIND, parseKey } from '../model/conversation.js';
@@ -36,7 +35,7 @@ import { warn } from './warn.js';
  * @property {ChatElement} element
  * @property {HTMLElement} parent
  * @property {import('../language/language.js').Texts} texts they are loaded
- * @property {import('../../sdk/js/link.js').Link} link
+ * @property {import('../../sdk/js/host/link.js').Link} link
  * @property {string} scope its part of the browser's storage
  * @property {AbortSignal} signal
  * @property {() => boolean} hearsPerson whether the page is known to listen to the event `person`

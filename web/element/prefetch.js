@@ -7,7 +7,7 @@
  * answers during the catch-up, so an entry can be older or newer than an answer, whichever arrives first.
  */
 
-import { withoutOptions } from '../../sdk/js/outgoing.js';
+import { withoutOptions } from '../../sdk/js/host/link.js';
 import { HISTORY_PAGE, KIND, LIST_PAGE, parseKey } from '../model/conversation.js';
 
 /** @typedef {{type: string, detail: {kind: number, target: string, id: string, what?: string}}} MissedEvent */
@@ -96,11 +96,11 @@ export class Prefetch {
   /** When the first session has begun, ms; Infinity: not yet. */
   #begunAt = Infinity;
   #wasLive = false;
-  #driver;
+  #link;
 
-  /** @param {import('../../sdk/js/link.js').Link} link */
+  /** @param {import('../../sdk/js/host/link.js').Link} link */
   constructor(link) {
-    this.#driver = link.driver;
+    this.#link = link;
     for (const type of EVENTS) link.addEventListener(type, (event) => this.#note(type, event.detail));
 
     link.addEventListener('state', ({ detail }) => {
@@ -120,7 +120,7 @@ export class Prefetch {
       const id = idOf(frame);
       if (this.#answers.has(id)) continue;
 
-      const answer = this.#driver.request({ ...frame, inHello: true });
+      const answer = this.#link.request({ ...frame, inHello: true });
       this.#answers.set(id, answer);
       if (frame.t === 'conversation') this.#entry = answer.catch(() => ({}));
       answer.catch(() => this.#answers.delete(id)); // the chat then asks by itself
@@ -141,7 +141,7 @@ export class Prefetch {
     this.#answers.delete(id);
 
     const missed = [...this.#missed]; // the chat handles later events, as during any request
-    return answer?.then(async (ok) => ((await this.#canUse(frame, ok, missed)) ? ok : this.#driver.request(frame)));
+    return answer?.then(async (ok) => ((await this.#canUse(frame, ok, missed)) ? ok : this.#link.request(frame)));
   }
 
   /**

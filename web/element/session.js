@@ -7,9 +7,8 @@
  * the *identity* of a token stands for its user and app.
  */
 
-import { backoff } from '../../sdk/js/backoff.js';
-import { Link } from '../../sdk/js/link.js';
-import { expiryOf, identityOf, isJwt, ownerOf } from '../../sdk/js/token.js';
+import { Link } from '../../sdk/js/host/link.js';
+import { backoff, expiryOf, identityOf, isJwt, ownerOf } from '../../sdk/js/host/values.js';
 import { code, needsNewToken } from '../base/errors.js';
 import { askToken, callbackError } from './callbacks.js';
 import { EarlySocket } from './early-socket.js';
@@ -70,7 +69,7 @@ export class Session {
     this.link.addEventListener('state', ({ detail }) => this.#stateChanged(detail));
   }
 
-  /** @param {import('../../sdk/js/events.js').Events['state']} change */
+  /** @param {import('../../sdk/js/host/types.js').Events['state']} change */
   #stateChanged({ state, error }) {
     if (state === 'connected') {
       this.#misses = 0;
@@ -79,7 +78,7 @@ export class Session {
     if (state !== 'waiting') return;
 
     // A wrong token before any session is probably the site's mistake, which should not wait for the last attempt.
-    const isMistake = error?.code === 'bad_token' && this.link.driver.session.user === null;
+    const isMistake = error?.code === 'bad_token' && this.link.user === null;
     if (isMistake || error?.code === 'token_failed') this.owner.changed('waiting', failureOf(error));
     else if (needsNewToken(error)) this.owner.changed('waiting', null);
     else this.#missed();
@@ -96,18 +95,18 @@ export class Session {
   /** Lets a user write before there is a token. @param {import('./account.js').Account} account */
   expect(account) {
     this.#expected = account.identity;
-    this.link.driver.expect(account);
+    this.link.expect(account);
   }
 
   /** Whether the session already belongs to another user than this token's. @param {string} token */
   #isForeign(token) {
-    return (this.link.driver.session.user !== null || this.#expected !== '') && !this.accepts(token);
+    return (this.link.user !== null || this.#expected !== '') && !this.accepts(token);
   }
 
   /** Tells the owner if an error means that the user has lost access. A JWT's expiry does not. @param {unknown} e */
   #noteRefusal(e) {
     const expiry = isJwt(this.token) ? expiryOf(this.token) : Infinity;
-    const isOver = expiry <= Date.now() + this.link.driver.clockOffset + CLOCK_ERROR || this.#hasExpired;
+    const isOver = expiry <= this.link.now() + CLOCK_ERROR || this.#hasExpired;
     const isRevoked = code(e) === 'token_expired' && !isOver;
     if (!isRevoked && code(e) !== 'banned' && code(e) !== 'bad_token') return;
     this.#wasEnded = true;
@@ -137,7 +136,7 @@ export class Session {
       if (turn !== this.#turn) return false;
       this.token = tried;
       // The SDK ignores the token that it already has. With another one it reconnects, and a call goes on.
-      if (tried === this.link.driver.token) this.link.driver.disconnect(/** keepUnsent */ true);
+      if (tried === this.link.token) this.link.disconnect({ keepUnsent: true });
       const who = await this.link.connect(tried);
       if (turn !== this.#turn) return false;
 
@@ -166,13 +165,13 @@ export class Session {
       };
       this.link.addEventListener('state', changed, { signal: done.signal });
     });
-    if (this.link.driver.state === 'closed') return false;
+    if (this.link.state === 'closed') return false;
     return renewal.finally(() => done.abort());
   }
 
   /**
    * Goes on with a newer token, which can have a wider scope.
-   * @param {import('../../sdk/js/api/client.js').Client} client
+   * @param {import('../../sdk/js/host/client.js').Client} client
    */
   async widen(client) {
     return Boolean(this.owner.getToken()) && client.renewToken();
@@ -180,8 +179,7 @@ export class Session {
 
   /** Whether the session ends with its token, and that time is over. */
   get #hasExpired() {
-    const { session, clockOffset } = this.link.driver;
-    return (session.rights?.expires ?? Infinity) <= Date.now() + clockOffset + CLOCK_ERROR;
+    return (this.link.rights?.expires ?? Infinity) <= this.link.now() + CLOCK_ERROR;
   }
 
   /**
@@ -189,7 +187,7 @@ export class Session {
    * @returns {Promise<string | null>} null: there is none. After a refusal, the session ends
    */
   async #nextToken() {
-    const refusal = this.link.driver.session.tokenRefusal;
+    const refusal = this.link.tokenRefusal;
     if (refusal) this.#noteRefusal(refusal);
     if (!this.owner.getToken()) return null;
     const turn = this.#turn;
@@ -218,14 +216,14 @@ export class Session {
   /** Messages that are not sent yet wait for the user's next session in this browser. */
   end() {
     this.#disconnect();
-    this.link.driver.stopExpecting();
+    this.link.stopExpecting();
   }
 
   #disconnect() {
     this.#turn++;
     clearTimeout(this.#timer);
     this.#earlySocket.close();
-    this.link.driver.disconnect(/** keepUnsent */ true);
+    this.link.disconnect({ keepUnsent: true });
   }
 
   #ask() {
@@ -251,22 +249,22 @@ export class Session {
    * node that refuses its origin looks unreachable, and only `/v1/nodes` tells the difference.
    */
   async #missed() {
-    const { url, driver } = this.link;
+    const { link } = this;
     const turn = this.#turn;
     this.#misses += 1;
     // One lost connection is no outage yet.
-    if (this.#misses < 2 && driver.session.user !== null) return this.owner.changed('waiting', null);
+    if (this.#misses < 2 && link.user !== null) return this.owner.changed('waiting', null);
 
-    const response = await fetch(`${url}/v1/nodes`, {
+    const response = await fetch(`${link.url}/v1/nodes`, {
       cache: 'no-store',
       credentials: 'omit',
       signal: AbortSignal.timeout(TIMEOUT),
     }).catch(() => null);
     const refusal = response?.status === 403 && (await response.json().catch(() => null));
-    if (turn !== this.#turn || driver.state === 'connected' || driver.state === 'closed') return;
+    if (turn !== this.#turn || link.state === 'connected' || link.state === 'closed') return;
 
     if (refusal?.code === 'origin_not_allowed')
       this.#fail(Object.assign(new Error(refusal.msg), { code: refusal.code }));
-    else this.owner.changed('waiting', { code: 'network', message: `cannot connect to ${url}` });
+    else this.owner.changed('waiting', { code: 'network', message: `cannot connect to ${link.url}` });
   }
 }

@@ -2,8 +2,8 @@
  * The types of the element's interface. docs/element.md explains them.
  */
 
-/** @typedef {import('../../sdk/js/message.js').Message} Message */
-/** @typedef {import('../../sdk/js/api/client.js').Subject} Subject */
+/** @typedef {import('../../sdk/js/host/types.js').Message} Message */
+/** @typedef {import('../../sdk/js/host/types.js').Subject} Subject */
 
 /**
  * A function that the attribute `disable` can switch off.

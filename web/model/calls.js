@@ -1,6 +1,6 @@
 /** Whom the user can call, and what a call record says. Pure. */
 
-import { readRecord } from '../../sdk/js/calls/record.js';
+import { readRecord } from '../../sdk/js/host/content.js';
 import { duration } from '../format.js';
 
 /** @typedef {import('./types.js').Message} Message */

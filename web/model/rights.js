@@ -10,7 +10,7 @@
 import { hasMembers, KIND } from './conversation.js';
 
 /** @typedef {{kind: number, target: string}} Place a conversation, or a message in it */
-/** @typedef {import('../../sdk/js/api/hosted.js').HostedGroup} HostedGroup */
+/** @typedef {import('../../sdk/js/host/types.js').HostedGroup} HostedGroup */
 
 /** What a scope can grant in a chatroom. Each right includes the earlier ones. */
 const ROOM_RIGHTS = ['read', 'write', 'moderate'];
@@ -22,7 +22,7 @@ export class Rights {
   #granted;
   #scope;
 
-  /** @param {import('../../sdk/js/events.js').Rights | null} [granted] those of the session */
+  /** @param {import('../../sdk/js/host/types.js').Rights | null} [granted] those of the session */
   constructor(granted) {
     this.#granted = granted;
     this.#scope = granted?.scope;

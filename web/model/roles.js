@@ -2,12 +2,12 @@
  * What the page offers to do with a member of a hosted group. The server enforces the same rules. Pure.
  */
 
-/** @typedef {import('../../sdk/js/api/hosted.js').HostedGroup} HostedGroup */
+/** @typedef {import('../../sdk/js/host/types.js').HostedGroup} HostedGroup */
 
 /** The fields of a group that is not hosted. */
 export const NOT_HOSTED = { isHosted: false, hosted: null, pinned: [], unseenPins: [], portrait: '', remark: '' };
 
-/** @param {HostedGroup} group @param {string} user a member @returns {import('../../sdk/js/api/hosted.js').Role} */
+/** @param {HostedGroup} group @param {string} user a member @returns {import('../../sdk/js/host/types.js').Role} */
 export function roleOf(group, user) {
   if (user === group.owner) return 'owner';
   return group.managers.includes(user) ? 'manager' : 'member';

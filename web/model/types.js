@@ -44,7 +44,7 @@
  * @property {'sending' | 'sent' | 'failed'} state
  * @property {number} seq orders messages without an id
  * @property {string} [local] identifies a message that was sent from this page
- * @property {import('../../sdk/js/message.js').SendOptions} [options] of each attempt to send it
+ * @property {import('../../sdk/js/host/types.js').SendOptions} [options] of each attempt to send it
  * @property {boolean} [isQuoteGone] it is not sent yet, and the message that it has quoted was recalled or removed
  * @property {string} [error] error code
  * @property {string} [reason] the words with which the back end has refused it
@@ -128,7 +128,7 @@
  * @property {boolean} open whether all members may add others; only discussions
  * @property {string} [lastName] only former groups without a `name`: the one from their notices, or ''
  * @property {boolean} [isHosted]
- * @property {import('../../sdk/js/api/hosted.js').HostedGroup | null} [hosted] the settings of a hosted group, as of when it was last open
+ * @property {import('../../sdk/js/host/types.js').HostedGroup | null} [hosted] the settings of a hosted group, as of when it was last open
  * @property {string} [portrait] only hosted groups
  * @property {string} [remark] the user's own name for the group
  * @property {Subject} [subject]
@@ -146,10 +146,10 @@
  *   state: string,
  *   user: string | null,
  *   node: {url: string} | null,
- *   rights: import('../../sdk/js/events.js').Rights | null,
+ *   rights: import('../../sdk/js/host/types.js').Rights | null,
  *   clockOffset: number,
  *   pushEnabled: boolean,
- *   enablePush(options: import('../../sdk/js/push/push.js').PushOptions): Promise<boolean>,
+ *   enablePush(options: import('../../sdk/js/host/types.js').PushOptions): Promise<boolean>,
  *   disablePush(): Promise<unknown>,
  *   upload(blob: Blob, options: {name: string, onProgress?(progress: {loaded: number, total: number}): void, signal?: AbortSignal}): Promise<{url: string}>,
  *   fileUrl(url: string): string,

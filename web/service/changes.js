@@ -2,7 +2,7 @@
  * Messages that change: edits, reactions, deletions for oneself, and streamed answers that grow.
  */
 
-import { applyAmendment } from '../../sdk/js/amendments.js';
+import { applyAmendment } from '../../sdk/js/host/values.js';
 import { keyOf } from '../model/conversation.js';
 
 /** An unfinished answer is removed after this time without new text, ms. Its next piece shows it again. */
@@ -28,7 +28,7 @@ export class Changes {
     store.addEventListener('change', (e) => this.#showIn(detailOf(e).key));
   }
 
-  /** @param {import('../../sdk/js/amendments.js').Amendment} amendment */
+  /** @param {import('../../sdk/js/host/types.js').Amendment} amendment */
   #amended(amendment) {
     const { what, kind, target, id } = amendment;
     if (what === 'clear' || what === 'hide') this.#end(id);

@@ -42,7 +42,7 @@ export class Friends extends EventTarget {
   #countRequests = coalesced(() => this.#count());
 
   /**
-   * @param {import('../../sdk/js/api/contacts.js').Contacts} api
+   * @param {import('../../sdk/js/host/types.js').Contacts} api
    * @param {import('../model/people.js').People} people
    */
   constructor(api, people) {

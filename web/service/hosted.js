@@ -15,7 +15,7 @@ import { pauseFor } from '../model/outdated.js';
 import { NOT_HOSTED } from '../model/roles.js';
 import { throttled } from './throttle.js';
 
-/** @typedef {import('../../sdk/js/api/hosted.js').HostedGroup} HostedGroup */
+/** @typedef {import('../../sdk/js/host/types.js').HostedGroup} HostedGroup */
 
 /** Conversations at the top of the list whose previews have nicknames. */
 const LISTED = 30;
@@ -62,7 +62,7 @@ export class HostedGroups {
   #isStopped = false;
 
   /**
-   * @param {import('../../sdk/js/api/hosted.js').Hosted} api
+   * @param {import('../../sdk/js/host/types.js').Hosted} api
    * @param {import('../model/store.js').Store} store
    * @param {import('./names.js').Names} names
    * @param {typeof import('../model/content.js').usersIn} usersIn
@@ -213,7 +213,7 @@ export class HostedGroups {
 
   async #loadList() {
     this.#changed.clear();
-    /** @type {Map<string, import('../../sdk/js/api/hosted.js').ListedGroup>} */
+    /** @type {Map<string, import('../../sdk/js/host/types.js').ListedGroup>} */
     const listed = new Map();
     try {
       let after;
@@ -230,7 +230,7 @@ export class HostedGroups {
     this.#takeList(listed);
   }
 
-  /** @param {Map<string, import('../../sdk/js/api/hosted.js').ListedGroup>} listed all hosted groups of the user, by key */
+  /** @param {Map<string, import('../../sdk/js/host/types.js').ListedGroup>} listed all hosted groups of the user, by key */
   #takeList(listed) {
     const { people } = this.store;
     for (const [key, { name, portrait, remark }] of listed) {

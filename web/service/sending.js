@@ -2,14 +2,13 @@
  * Sends and recalls the user's messages. The thread shows a message at once, with its state.
  */
 
-import { sendOptions } from '../../sdk/js/message.js';
-import { smallestUlid } from '../../sdk/js/ulid.js';
+import { sendOptions, smallestUlid } from '../../sdk/js/host/values.js';
 import { code, reasonOf, retryAfterOf } from '../base/errors.js';
 import { listen } from '../base/events.js';
 import { keyOf } from '../model/conversation.js';
 import { admit } from './admission.js';
 
-/** @typedef {import('../../sdk/js/message.js').SendOptions} SendOptions */
+/** @typedef {import('../../sdk/js/host/types.js').SendOptions} SendOptions */
 /** @typedef {import('../model/types.js').Item} Item */
 /** @typedef {import('../model/types.js').Message} Message */
 

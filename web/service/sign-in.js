@@ -6,7 +6,7 @@
  *   text from the node that is needed to finish this sign-in.
  */
 
-import { Retry } from '../../sdk/js/retry.js';
+import { Retry } from '../../sdk/js/host/link.js';
 import { isPassing } from '../base/errors.js';
 import { findJoinLink } from '../model/join-link.js';
 import { local, session } from '../base/storage.js';

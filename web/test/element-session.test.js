@@ -43,5 +43,5 @@ test('a session outlasts a back end that signs with the old secret after a rotat
   for (const one of server.service.sessions) one.kick('bad_token', 4401);
   await until(() => calls.includes('revoked') || failures.length > 0, 'the renewal has ended');
   assert.deepEqual(failures, []);
-  assert.deepEqual([session.link.driver.state, answers, calls[0]], ['connected', [], 'refused']);
+  assert.deepEqual([session.link.state, answers, calls[0]], ['connected', [], 'refused']);
 });

@@ -27,7 +27,7 @@ function begin() {
   let answer;
   const answered = new Promise((resolve) => (answer = resolve));
   const request = async (frame) => (frame.inHello ? answered.then(() => ANSWERS[frame.t]) : 'asked again');
-  const link = Object.assign(new EventTarget(), { driver: { request } });
+  const link = Object.assign(new EventTarget(), { request });
   const emit = (type, detail = {}) => link.dispatchEvent(new CustomEvent(type, { detail }));
   const prefetch = new Prefetch(link);
   prefetch.request('');

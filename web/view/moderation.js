@@ -14,7 +14,7 @@ import { reactionLabel } from './thread/reactions.js';
 /** @typedef {import('./ui.js').Ui} Ui */
 /** @typedef {import('../model/types.js').Item} Item */
 /** @typedef {import('../model/types.js').Conversation} Conversation */
-/** @typedef {import('../../sdk/js/api/moderation.js').Penalties} Penalties */
+/** @typedef {import('../../sdk/js/host/types.js').Penalties} Penalties */
 
 /**
  * @typedef {object} Offender

@@ -13,7 +13,7 @@
  *    replace each other's user forever.
  */
 
-import { ownerOf } from '../../../sdk/js/token.js';
+import { ownerOf } from '../../../sdk/js/host/values.js';
 import { accountOf } from '../account.js';
 
 /**

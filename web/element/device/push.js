@@ -7,7 +7,7 @@
  * has had it on an earlier page. A mark in the browser's storage records that.
  */
 
-import { endPush, pushUser, RegistrationStore, unregisterOverHttp } from '../../../sdk/js/push/memory.js';
+import { endPush, pushUser, RegistrationStore, unregisterOverHttp } from '../../../sdk/js/host/push.js';
 import { local } from '../../base/storage.js';
 
 /** @typedef {import('../types.js').Push} Push */
@@ -60,7 +60,7 @@ export class PushSetting {
   /**
    * Ends the registration. Rejects if a native one could not be ended.
    * @param {{url: string, token: string, lifecycle: import('../../base/visibility.js').Visibility}} options as for `endPush`
-   * @param {import('../../../sdk/js/api/client.js').Client} [client] of the chat, which may be registering right now
+   * @param {import('../../../sdk/js/host/client.js').Client} [client] of the chat, which may be registering right now
    */
   end(options, client) {
     const usable = options.token || this.#retryToken;

@@ -65,7 +65,7 @@ export class CallView {
     return this.#shown?.panel.isFull === true;
   }
 
-  /** @param {import('../../../sdk/js/message.js').Message} record */
+  /** @param {import('../../../sdk/js/host/types.js').Message} record */
   notice(record) {
     this.#calls.notice(record);
   }

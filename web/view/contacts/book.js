@@ -11,7 +11,7 @@ import { PagedList } from './paged-list.js';
 import { showRequests } from './requests.js';
 
 /** @typedef {import('../../chat/contacts.js').Contacts} Contacts */
-/** @typedef {import('../../../sdk/js/api/contacts.js').Contact & {friend?: boolean}} Contact */
+/** @typedef {import('../../../sdk/js/host/types.js').Contact & {friend?: boolean}} Contact */
 
 /**
  * A search field and the list of the friends or of all users. A row opens the user's card.

@@ -27,7 +27,7 @@ import { transferTo } from './group-admin.js';
 import { editCard } from './own-card.js';
 
 /** @typedef {import('../../chat/contacts.js').Contacts} Contacts */
-/** @typedef {import('../../../sdk/js/api/contacts.js').Card} Card */
+/** @typedef {import('../../../sdk/js/host/types.js').Card} Card */
 /** @typedef {ReturnType<CardView['values']>} Values */
 
 /** Longest text of a request, and longest remark or nickname. */

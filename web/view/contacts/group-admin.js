@@ -12,7 +12,7 @@ import { listMembers, memberPages } from './members.js';
 import { pickPeople } from './picker.js';
 
 /** @typedef {import('../../chat/contacts.js').Contacts} Contacts */
-/** @typedef {import('../../../sdk/js/api/hosted.js').HostedGroup} HostedGroup */
+/** @typedef {import('../../../sdk/js/host/types.js').HostedGroup} HostedGroup */
 
 const MAX_MANAGERS = 10;
 const RANKS = ['members', 'managers', 'owner'];

@@ -15,7 +15,7 @@ import { showLink } from './join.js';
 import { inviteMembers, listMembers, memberRow, NAME_LENGTH } from './members.js';
 
 /** @typedef {import('../../chat/contacts.js').Contacts} Contacts */
-/** @typedef {import('../../../sdk/js/api/hosted.js').HostedGroup} HostedGroup */
+/** @typedef {import('../../../sdk/js/host/types.js').HostedGroup} HostedGroup */
 
 /** Members that the dialog shows itself. */
 const SHOWN_MEMBERS = 3;
@@ -44,7 +44,7 @@ export async function leaveGroup(contacts, group) {
 export const showPanel = (contacts, key) => new GroupPanel(contacts, key);
 
 class GroupPanel {
-  /** @type {import('../../../sdk/js/api/hosted.js').Member[]} */
+  /** @type {import('../../../sdk/js/host/types.js').Member[]} */
   #members = [];
   /**
    * The state of the group for which `#members` was last requested. A new state is another object.
@@ -92,7 +92,7 @@ class GroupPanel {
     this.#view.update();
   }
 
-  /** @param {HostedGroup} group @param {import('../../../sdk/js/api/hosted.js').GroupChanges} changes */
+  /** @param {HostedGroup} group @param {import('../../../sdk/js/host/types.js').GroupChanges} changes */
   #set({ target }, changes) {
     const { sdk, hosted } = this.contacts;
     return hosted.after(target, sdk.hosted.set(target, changes));

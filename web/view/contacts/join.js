@@ -11,7 +11,7 @@ import { h, setText } from '../dom.js';
 import { attempt, explain, field, formDialog } from './controls.js';
 
 /** @typedef {import('../../chat/contacts.js').Contacts} Contacts */
-/** @typedef {import('../../../sdk/js/api/hosted.js').HostedGroup} HostedGroup */
+/** @typedef {import('../../../sdk/js/host/types.js').HostedGroup} HostedGroup */
 
 const TEXT_LENGTH = 128;
 /** All these error codes get one text, because the server does not say whether the group exists. */

@@ -15,8 +15,8 @@ import { PagedList } from './paged-list.js';
 import { pickPeople } from './picker.js';
 
 /** @typedef {import('../../chat/contacts.js').Contacts} Contacts */
-/** @typedef {import('../../../sdk/js/api/hosted.js').Member} Member */
-/** @typedef {import('../../../sdk/js/api/hosted.js').Admission} Admission */
+/** @typedef {import('../../../sdk/js/host/types.js').Member} Member */
+/** @typedef {import('../../../sdk/js/host/types.js').Admission} Admission */
 /** @typedef {import('./picker.js').Person} Person */
 
 export const NAME_LENGTH = 64;
@@ -26,7 +26,7 @@ const BATCH = 100;
 const SEARCH_PAGE = 500;
 /**
  * The permissions of a new group, as in WeChat.
- * @type {Partial<import('../../../sdk/js/api/hosted.js').GroupPermissions>}
+ * @type {Partial<import('../../../sdk/js/host/types.js').GroupPermissions>}
  */
 const PERMISSIONS = { join: 'open', invite: 'members', remove: 'managers', edit: 'managers' };
 const REASONS = { full: 'invite.full', not_found: 'card.unknown' };

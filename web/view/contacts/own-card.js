@@ -6,7 +6,7 @@ import { h } from '../dom.js';
 import { field, formDialog, select } from './controls.js';
 
 /** @typedef {import('../../chat/contacts.js').Contacts} Contacts */
-/** @typedef {import('../../../sdk/js/api/contacts.js').Card} Card */
+/** @typedef {import('../../../sdk/js/host/types.js').Card} Card */
 
 /** Longest values, as on the server. */
 const TEXT_LENGTH = 32;

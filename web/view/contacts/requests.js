@@ -11,7 +11,7 @@ import { showPreview } from './join.js';
 import { PagedList } from './paged-list.js';
 
 /** @typedef {import('../../chat/contacts.js').Contacts} Contacts */
-/** @typedef {import('../../../sdk/js/api/contacts.js').ContactRequest} Request */
+/** @typedef {import('../../../sdk/js/host/types.js').ContactRequest} Request */
 
 /** @param {Contacts} contacts */
 export function showRequests(contacts) {

@@ -2,7 +2,7 @@
  * Converts between AMR, the format of `RC:VcMsg`, and what browsers play and record. The codec of AMR runs on a node.
  */
 
-import { convert, hasSound } from '../../../sdk/js/convert-sound.js';
+import { convert, hasSound } from '../../../sdk/js/host/content.js';
 import { FILE_LIMIT } from '../media.js';
 import { audioType } from '../sniff.js';
 

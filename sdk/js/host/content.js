@@ -1,0 +1,4 @@
+/** Reads the records of calls, and converts voice clips. It needs neither a client nor the code of calls. */
+
+export { readRecord } from '../calls/record.js';
+export { convert, hasSound } from '../convert-sound.js';

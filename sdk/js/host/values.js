@@ -1,0 +1,7 @@
+/** Pure functions for tokens, ids, messages and pauses. */
+
+export { applyAmendment, sameEmoji } from '../amendments.js';
+export { backoff } from '../backoff.js';
+export { sendOptions, toConversation, toMessage } from '../message.js';
+export { appOf, expiryOf, identityOf, isJwt, ownerOf } from '../token.js';
+export { smallestUlid, ulidTime } from '../ulid.js';
