@@ -2,8 +2,9 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { CLASSES } from '../../web/model/classes.js';
 import { describe, quoted } from '../../web/model/content.js';
-import { CLASSES, readCommon } from '../../web/model/fields.js';
+import { readCommon } from '../../web/model/fields.js';
 import { start } from './support/features.js';
 
 /** Digits, so that a number can contain it. */
@@ -45,7 +46,7 @@ test('a blocking word is refused in each field that the page shows, also in a qu
   const { node, users } = await start(t);
   await node.backend.call('sensitiveword/add', { word: WORD });
   const ann = await users.connect(node, 'ann');
-  const messages = Object.entries(CLASSES).flatMap(([type, read]) => {
+  const messages = CLASSES.filter(({ when }) => !when).flatMap(({ type, read }) => {
     const contents = withWord({ ...read({}), ...readCommon({}) }).flatMap((fields) =>
       VARIANTS.map((variant) => ({ ...variant, ...fields })),
     );

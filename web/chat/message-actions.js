@@ -23,7 +23,7 @@ import { previewIn } from '../view/preview.js';
 
 /** @typedef {import('../model/types.js').Item} Item */
 
-/** @param {import('./assembly.js').Page} page @returns {import('../view/message.js').MessageActions} */
+/** @param {import('./assembly.js').Page} page @returns {import('../view/thread/types.js').MessageActions} */
 export function messageActions(page) {
   const { ui, client, store, chat, uploads, actions, unconfirmed } = page;
   const { t, toast, explain } = ui;

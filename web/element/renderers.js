@@ -63,9 +63,9 @@ export class Renderers {
     return !m.recalled && !m.call && Object.hasOwn(this.#table, m.type);
   }
 
-  /** Changes when the message has to be drawn again. @param {Message & {expansion?: object}} m */
-  version(m) {
-    return this.draws(m) ? JSON.stringify([m.id, m.content, m.expansion]) : '';
+  /** What a renderer can show of a message, as a value; '' if it has none. @param {Message & {expansion?: object}} m */
+  input(m) {
+    return this.draws(m) ? JSON.stringify([m.id, m.content, m.expansion, m.edited, m.unfinished]) : '';
   }
 
   /** @param {Message} m @returns {HTMLElement | null} */

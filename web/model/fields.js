@@ -1,5 +1,5 @@
 /**
- * Converts the content of a message into the fields that the page shows. Pure.
+ * The readers with which classes.js converts the content of a message into the fields that the page shows. Pure.
  *
  * Other users choose the content, so it can be any JSON. The result has every field of its class with the right type,
  * and no other field. Missing values and scalars of another type become empty values. A content is malformed if it has
@@ -25,28 +25,28 @@ const isStructure = (value) => typeof value === 'object' && value !== null;
 export const objectOf = (value) => (isStructure(value) && !Array.isArray(value) ? value : {});
 
 /** PHP encodes empty values as `[]`, so an empty structure counts as missing. @type {Reader<string>} */
-function text(value) {
+export function text(value) {
   if (isStructure(value) && Object.keys(value).length > 0) throw new TypeError('not a scalar');
   return typeof value === 'string' || typeof value === 'number' ? String(value) : '';
 }
 
 /** @type {Reader<string>} */
-const label = (value) => beginning(text(value), LABEL_LIMIT);
+export const label = (value) => beginning(text(value), LABEL_LIMIT);
 
 /** @type {Reader<string>} */
-const address = (value) => webAddress(text(value));
+export const address = (value) => webAddress(text(value));
 
 /** @type {Reader<number>} */
-function number(value) {
+export function number(value) {
   const parsed = Number(text(value));
   return Number.isFinite(parsed) ? parsed : 0;
 }
 
 /** @type {Reader<number>} */
-const seconds = (value) => Math.min(MAX_SECONDS, Math.max(0, number(value)));
+export const seconds = (value) => Math.min(MAX_SECONDS, Math.max(0, number(value)));
 
 /** @type {Reader<string[]>} */
-const labels = (value) => (Array.isArray(value) ? value.map(label).filter(Boolean) : []);
+export const labels = (value) => (Array.isArray(value) ? value.map(label).filter(Boolean) : []);
 
 /**
  * Makes the reader of an object from the readers of its fields.
@@ -54,14 +54,14 @@ const labels = (value) => (Array.isArray(value) ? value.map(label).filter(Boolea
  * @param {R} readers by field
  * @returns {Reader<{[K in keyof R]: ReturnType<R[K]>}>}
  */
-function record(readers) {
+export function record(readers) {
   const fields = Object.entries(readers);
   return (value) =>
     /** @type {any} */ (Object.fromEntries(fields.map(([name, read]) => [name, read(objectOf(value)[name])])));
 }
 
 /** @template T @param {Reader<T>} read @param {unknown} value @returns {T | null} null: the value is malformed */
-function attempt(read, value) {
+export function attempt(read, value) {
   try {
     return read(value);
   } catch {
@@ -70,9 +70,9 @@ function attempt(read, value) {
 }
 
 /** A label whose malformed value does not spoil the message. @type {Reader<string>} */
-const optional = (value) => attempt(label, value) ?? '';
+export const optional = (value) => attempt(label, value) ?? '';
 
-const mentionedInfo = record({ type: number, userIdList: labels });
+export const mentionedInfo = record({ type: number, userIdList: labels });
 const groupData = record({
   operatorNickname: label,
   targetUserIds: labels,
@@ -88,7 +88,7 @@ const groupData = record({
  *
  * @param {unknown} value
  */
-function embeddedGroupData(value) {
+export function embeddedGroupData(value) {
   return attempt((data) => groupData(typeof data === 'string' ? JSON.parse(data) : data), value) ?? groupData({});
 }
 
@@ -105,61 +105,9 @@ export const embeddedObject = (value) => (/^\s*\{/.test(value) ? attempt(() => J
  *
  * @param {string} value
  */
-function unwrapped(value) {
+export function unwrapped(value) {
   const parsed = embeddedObject(value);
   return parsed && 'content' in parsed ? parsed : { content: value };
-}
-
-const textMessage = record({ content: text, mentionedInfo, format: optional });
-const notice = record({ message: label, data: optional });
-
-/** The reader for each message class, which is the type of a content. */
-export const CLASSES = {
-  'RC:TxtMsg': (/** @type {unknown} */ value) => textMessage(typeof value === 'string' ? unwrapped(value) : value),
-  'RC:ReferenceMsg': record({
-    content: text,
-    mentionedInfo,
-    format: optional,
-    referMsgUserId: label,
-    referMsgUid: label,
-    objName: label,
-  }),
-  'RC:StreamMsg': record({ content: text, mentionedInfo, format: optional, type: optional }),
-  'RC:ImgMsg': record({ content: text, imageUri: address }),
-  'RC:GIFMsg': record({ content: text, remoteUrl: address }),
-  'RC:VcMsg': record({ content: text, duration: seconds }),
-  'RC:HQVCMsg': record({ remoteUrl: address, duration: seconds }),
-  'RC:ImgTextMsg': record({ title: label, content: text, imageUri: address, url: address }),
-  'RC:FileMsg': record({ name: label, size: number, fileUrl: address }),
-  'RC:SightMsg': record({ content: text, sightUrl: address, duration: seconds, name: label }),
-  'RC:LBSMsg': record({ content: text, poi: label, latitude: number, longitude: number }),
-  'RC:CombineMsg': record({ summaryList: labels }),
-  'RC:InfoNtf': notice,
-  'RC:ContactNtf': notice,
-  'RC:ProfileNtf': notice,
-  'RC:CmdNtf': record({ name: label }),
-  'RC:DizNtf': record({ type: number, extension: text, message: label }),
-  'RC:GrpNtf': record({ operation: label, operatorUserId: label, data: embeddedGroupData, message: label }),
-};
-
-/** @typedef {keyof typeof CLASSES} Class */
-
-/**
- * @template {Class} C
- * @typedef {ReturnType<typeof CLASSES[C]>} Fields
- */
-
-/**
- * @param {string} type message class
- * @param {unknown} content
- * @returns {{[C in Class]: {type: C, fields: Fields<C>}}[Class] | null} null: the class is unknown, or the content is
- *   malformed
- */
-export function readContent(type, content) {
-  const fields =
-    Object.hasOwn(CLASSES, type) &&
-    attempt(/** @type {Reader<object>} */ (CLASSES[/** @type {Class} */ (type)]), content);
-  return fields ? /** @type {any} */ ({ type, fields }) : null;
 }
 
 /**

@@ -64,7 +64,7 @@ export function plainNotice(m, text) {
   return { as: 'notice', text, sender: trustOf(m) === 'server' ? '' : m.from };
 }
 
-/** The node sends it in the name of the user who has made the change. @param {Message} m @param {import('./fields.js').Fields<'RC:DizNtf'>} fields */
+/** The node sends it in the name of the user who has made the change. @param {Message} m @param {ReturnType<typeof import('./classes.js').readDiscussionNotice>} fields */
 export function discussionNotice(m, { type, extension, message }) {
   const what = DISCUSSION_CHANGES.get(type);
   if (!what) return plainNotice(m, message);
@@ -73,7 +73,7 @@ export function discussionNotice(m, { type, extension, message }) {
   return change(m, what, m.from, extension.split(',').filter(Boolean));
 }
 
-/** If the operation is unknown or incomplete, `message` can explain it. @param {Message} m @param {import('./fields.js').Fields<'RC:GrpNtf'>} fields */
+/** If the operation is unknown or incomplete, `message` can explain it. @param {Message} m @param {ReturnType<typeof import('./classes.js').readGroupNotice>} fields */
 export function groupNotice(m, { operation, operatorUserId, data, message }) {
   const users = data.targetUserIds.length ? data.targetUserIds : data.targetUserDisplayNames;
   const name = data.targetGroupName || data.bulletin;

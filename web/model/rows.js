@@ -53,7 +53,7 @@ export function rowsOf(thread, conversation, hides) {
     const what = describe(item);
     const key = `m:${item.local ?? item.id}`;
     const isHidden = hides?.(item);
-    if (isHidden || isNotice(item)) {
+    if (isHidden || isNotice(item, what)) {
       previous = null;
       rows.push({ key, as: 'line', item, what, ...(isHidden && { isHidden }) });
       continue;

@@ -3,6 +3,7 @@
  * does not. Pure.
  */
 
+import { CLASSES } from '../model/classes.js';
 import { keyOf, KIND } from '../model/conversation.js';
 
 /** @typedef {import('../model/types.js').Item} Item */
@@ -17,17 +18,16 @@ import { keyOf, KIND } from '../model/conversation.js';
 /** No message waits for a larger file, unless that is a photo, bytes. */
 const MAX_AWAITED = 1_000_000;
 
-const FILE_TYPES = new Set(['RC:ImgMsg', 'RC:GIFMsg', 'RC:SightMsg', 'RC:FileMsg', 'RC:VcMsg', 'RC:HQVCMsg']);
-
 /** @param {Item} item */
-export const hasFile = ({ type }) => FILE_TYPES.has(type);
+export const hasFile = ({ type }) => CLASSES.some((row) => row.type === type && row.file);
 
 /** The SDK keeps the messages that it is sending for the next page, except those to chatrooms. @param {Item} item */
 export const needsKeeping = (item) => item.kind === KIND.room && hasFile(item);
 
+const LINK_FIELDS = CLASSES.flatMap(({ file }) => (file && file !== 'content' ? [file] : []));
+
 /** What tells one file from another: its link, or its data if the message contains them. @param {any} content */
-export const fileIn = (content) =>
-  content?.imageUri || content?.remoteUrl || content?.sightUrl || content?.fileUrl || content?.content;
+export const fileIn = (content) => LINK_FIELDS.map((name) => content?.[name]).find(Boolean) ?? content?.content;
 
 /**
  * Whether a message has to wait for an upload to its conversation. It does not wait for a large file other than a

@@ -7,7 +7,7 @@ import { referenceTo } from '../model/replies.js';
 import { rowsOf } from '../model/rows.js';
 import { messaging } from '../service/messaging.js';
 import { announceArrivals } from '../view/arrivals.js';
-import { quoteTexts } from '../view/bubble.js';
+import { quoteTexts } from '../view/thread/bubble-head.js';
 import { reactionLabel, shownReactions } from '../view/thread/reactions.js';
 import { annsStore, FakeClient, groupMessage, settle, ui } from './support/client.js';
 

@@ -13,7 +13,7 @@ import { restoreSnapshot, takeSnapshot } from '../model/snapshot.js';
 import { Store } from '../model/store.js';
 import { Changes } from '../service/changes.js';
 import { Names } from '../service/names.js';
-import { signature, stateOf } from '../view/message.js';
+import { rowValues } from '../view/thread/row.js';
 import { annsStore, error, FakeClient, message, settle, ui, rowActions } from './support/client.js';
 import { assertLinear } from './support/growth.js';
 import { english } from './support/texts.js';
@@ -35,7 +35,7 @@ function strictClient() {
 function draw(store) {
   const { people } = store;
   for (const row of rowsOf(store.thread('1:bo'), store.conversations.get('1:bo'))) {
-    assert.equal(typeof (signature(ui, row, people, rowActions) + stateOf(row, people, rowActions)), 'string');
+    assert.ok(depthOf(rowValues(row, { ui, people, actions: rowActions })) < 8);
     if (!row.item) continue;
     assert.doesNotMatch(preview(row.item, t, people), /^change\.|\[object |undefined|NaN/);
     assert.ok(usersIn(row.item).length < 110);

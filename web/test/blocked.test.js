@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { isHidden } from '../model/blocked.js';
 import { referenceTo } from '../model/replies.js';
 import { rowsOf } from '../model/rows.js';
-import { quoteTexts } from '../view/bubble.js';
+import { quoteTexts } from '../view/thread/bubble-head.js';
 import { markedPreview } from '../view/preview.js';
 import { annsStore, groupMessage, message, ui } from './support/client.js';
 

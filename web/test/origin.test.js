@@ -7,7 +7,8 @@ import { test } from 'node:test';
 import * as content from '../model/content.js';
 import { rowsOf } from '../model/rows.js';
 import { messaging } from '../service/messaging.js';
-import { actionsOf, signature } from '../view/message.js';
+import { actionsOf } from '../view/thread/message-menu.js';
+import { rowValues } from '../view/thread/row.js';
 import { annsStore, FakeClient, groupMessage, message, settle, ui, rowActions } from './support/client.js';
 import { english } from './support/texts.js';
 
@@ -108,7 +109,14 @@ test('a sent message is drawn again if the server has delivered another content,
   const chat = messaging(client, store, () => 'away');
   const { key } = store.conversation(1, 'bo');
   const { send } = client.answers;
-  const drawn = () => signature(ui, rowsOf(store.thread(key)).at(-1), store.people, rowActions);
+  const drawn = () => {
+    const { frame, live } = rowValues(rowsOf(store.thread(key)).at(-1), {
+      ui,
+      people: store.people,
+      actions: rowActions,
+    });
+    return JSON.stringify([frame.body, live.body]);
+  };
   for (const [type, sent, delivered, shown] of [
     ['RC:TxtMsg', { content: 'darn it' }, { content: '**** it' }, '**** it'],
     ['RC:FileMsg', { name: 'darn.txt' }, { name: '****.txt' }, '[File] ****.txt'],

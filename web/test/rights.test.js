@@ -14,7 +14,7 @@ import { Rooms } from '../service/rooms.js';
 import { Search } from '../service/search.js';
 import { isMedia } from '../view/composer/attachments.js';
 import { hasInfo } from '../view/header.js';
-import { actionsOf } from '../view/message.js';
+import { actionsOf } from '../view/thread/message-menu.js';
 import { annsStore, error, FakeClient, groupMessage, message, rowActions, settle, ui } from './support/client.js';
 import { english } from './support/texts.js';
 

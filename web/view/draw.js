@@ -17,14 +17,27 @@
 function copy(value) {
   if (typeof value !== 'object' || value === null) return value;
   if (Array.isArray(value)) return value.map(copy);
-  return Object.fromEntries(Object.entries(value).map(([name, one]) => [name, copy(one)]));
+
+  const copied = { ...value };
+  for (const name in copied) copied[name] = copy(copied[name]);
+  return copied;
 }
 
 /** @type {(a: any, b: any) => boolean} */
 function isEqual(a, b) {
   if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return Object.is(a, b);
-  const names = Object.keys(a);
-  return names.length === Object.keys(b).length && names.every((name) => name in b && isEqual(a[name], b[name]));
+
+  // This runs for each row of each drawing, so it allocates nothing.
+  let surplus = 0;
+  for (const name in a) {
+    if (a[name] !== b[name] && !isEqual(a[name], b[name])) return false;
+    surplus++;
+  }
+  for (const name in b) {
+    if (!(name in a)) return false;
+    surplus--;
+  }
+  return surplus === 0;
 }
 
 /**

@@ -17,15 +17,15 @@ import { outLink } from './links.js';
 /** @typedef {import('../model/inline.js').Part} Part */
 /** @typedef {(text: string) => import('./dom.js').Simple[]} DrawText */
 
+/** @typedef {{id: string, name: string, isMe: boolean}} Mention a name that is highlighted */
+
 /**
- * @param {Ui} ui
  * @param {string} text
- * @param {{markdown?: boolean, growing?: boolean, mentioned: string[]}} options
- * @param {import('../model/people.js').People} people
+ * @param {{markdown?: boolean, growing?: boolean, mentions?: Mention[]}} [options]
  */
-export function formatted(ui, text, { markdown, growing, mentioned }, people) {
+export function formatted(text, { markdown, growing, mentions = [] } = {}) {
   const parts = markdown ? parseMarkdown(text, growing) : parsePlain(text);
-  const drawText = withMentions(mentionable(ui, mentioned, people), people);
+  const drawText = withMentions(mentions);
   const classes = ['text', markdown && 'markdown', hasRightToLeft(text) && 'bidi'];
   return h(
     'div',
@@ -77,6 +77,12 @@ export function mentionable(ui, users, people) {
   return users.flatMap((id) => (id === EVERYBODY ? everybody : people.publicNames(id)).map((name) => ({ id, name })));
 }
 
+/** @param {Ui} ui @param {string[]} users @param {import('../model/people.js').People} people @returns {Mention[]} */
+export function mentionValues(ui, users, people) {
+  if (!users.length) return [];
+  return mentionable(ui, users, people).map((one) => ({ ...one, isMe: [people.me.id, EVERYBODY].includes(one.id) }));
+}
+
 /**
  * The attribute `dir` for the line of a message. A mention at its beginning does not decide it, because a name can be
  * in another script.
@@ -98,17 +104,16 @@ export function directionOf(ui, message, line, people) {
 
 /**
  * Returns a function that highlights the mentions in a text.
- * @param {{id: string, name: string}[]} named
- * @param {import('../model/people.js').People} people
+ * @param {Mention[]} named
  * @returns {DrawText}
  */
-function withMentions(named, people) {
+function withMentions(named) {
   return (text) => {
     /** @type {(Node | string)[]} */
     const parts = [];
     let end = 0;
     for (const { from, to, id } of findMentions(text, named)) {
-      const mine = id === people.me.id || id === EVERYBODY;
+      const mine = named.some((one) => one.id === id && one.isMe);
       parts.push(
         text.slice(end, from),
         h('span', { class: mine ? 'mention mention-me' : 'mention' }, text.slice(from, to)),

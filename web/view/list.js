@@ -11,7 +11,7 @@ import { MAX_UNREAD } from '../model/store.js';
 import { fill, focusIn, h, icon, iconButton, isComposing } from './dom.js';
 import { typingText } from './header.js';
 import { openMenu, pressed } from './menu.js';
-import { progressIcon } from './message.js';
+import { progressIcon } from './progress.js';
 import { directionOf } from './formatted.js';
 import { markedPreview } from './preview.js';
 import { fullName } from './thread/subject.js';

@@ -5,25 +5,23 @@
  * message that has not been on the screen.
  */
 
-import { markAlbums } from '../model/albums.js';
 import { isHidden } from '../model/blocked.js';
 import { isCrossed } from '../model/calls.js';
 import { countText } from '../model/conversation.js';
-import { around, rowsOf } from '../model/rows.js';
+import { rowsOf } from '../model/rows.js';
 import { dividerOf, newestId } from '../model/thread.js';
-import { Albums } from './thread/albums.js';
 import { Anchor } from './thread/anchor.js';
-import { arrange, fill, focusIn, h, icon, morph } from './dom.js';
+import { callRecord } from './thread/call-record.js';
+import { fill, focusIn, h, icon } from './dom.js';
+import { drawer } from './draw.js';
 import { Folds } from './thread/folds.js';
 import { replyGestures } from './thread/gestures.js';
-import { drawLogHead } from './thread/log-head.js';
+import { drawLogHead, logHeadValues } from './thread/log-head.js';
 import { isVeryTall } from './media.js';
-import { openMenu, pressed } from './menu.js';
-import { actionsOf, createRow, signature, stateOf, updateBubble } from './message.js';
+import { RowList } from './thread/row-list.js';
 
 /** @typedef {import('./ui.js').Ui} Ui */
 /** @typedef {import('../model/rows.js').Row} Row */
-/** @typedef {{li: HTMLLIElement, sign: string, state: string, row: Row, size: number}} Drawn */
 
 /** Distance to the end that counts as the end, px. */
 const NEAR = 48;
@@ -31,15 +29,13 @@ const NEAR = 48;
 const EARLY = 400;
 /** Room for the divider above the first unread message, px. */
 const DIVIDER = 64;
-/** Elements of all rows in the page: those of about 300 messages. */
-const ELEMENTS = 3600;
 /** Messages before and after the visible ones that are considered. */
 const REACH = 500;
 
 /** @param {Row} row */
 const itemOf = (row) => ('item' in row ? row.item : undefined);
-/** @param {Element} li */
-const sizeOf = (li) => 1 + li.querySelectorAll('*').length;
+/** Runs an action of a row's menu, by its icon. @param {{actions: import('./menu.js').Action[]} | undefined} row @param {string} symbol */
+const runAction = (row, symbol) => row?.actions.find((action) => action.icon === symbol)?.run();
 /** Changes with the messages of a thread. @param {import('../model/types.js').Thread} [thread] */
 const versionOf = (thread) => thread?.loaded && `${thread.key} ${thread.items.length} ${newestId(thread)} ${thread.items.some((i) => i.unfinished)}`;
 
@@ -52,20 +48,19 @@ const versionOf = (thread) => thread?.loaded && `${thread.key} ${thread.items.le
  * @property {() => string} greeting precedes the first message
  * @property {() => boolean} isWatched whether the user can see the messages arrive
  *
- * @typedef {ScrollActions & import('./message.js').MessageActions} ThreadActions
+ * @typedef {ScrollActions & import('./thread/types.js').MessageActions} ThreadActions
  */
 
 export class ThreadView {
-  /** @type {Map<string, Drawn>} */
-  #drawn = new Map();
   #key = '';
   /** The drawn messages, in their order. @type {import('./thread/anchor.js').Message[]} */
   #messages = [];
   /** `versionOf` the drawn thread. @type {ReturnType<typeof versionOf>} */
   #version;
   #anchor;
-  #folds;
-  #albums;
+  #list;
+  #drawHead;
+  #labelPill;
   /** Whether the thread has messages above and below those in the page. */
   #above = false;
   #below = false;
@@ -96,8 +91,13 @@ export class ThreadView {
     this.rows = byId('rows', HTMLElement);
     this.pill = byId('pill', HTMLButtonElement);
     this.#anchor = new Anchor(this.log, () => this.#messages);
-    this.#folds = new Folds(ui, () => this.#anchor.hold());
-    this.#albums = new Albums(ui, store.people, actions, (li, first) => this.#addAlbum(li, first));
+    const scene = { ui, people: store.people, actions: { classes: { call: callRecord(actions) }, ...actions } };
+    this.#list = new RowList(this.rows, scene, new Folds(ui, () => this.#anchor.hold()));
+    this.#drawHead = drawer(ui, (/** @type {ReturnType<typeof logHeadValues>} */ values) => drawLogHead(ui, values, actions));
+    this.#labelPill = drawer(ui, (/** @type {string} */ text) => {
+      this.pill.classList.toggle('counted', text !== '');
+      fill(this.pill, text ? h('span', {}, text) : h('span', { class: 'sr-only' }, ui.t('thread.down')), icon('down'));
+    });
     this.log.addEventListener('scroll', () => this.#scrolled(), { passive: true });
     // A growing message would otherwise end the scrolling before it has begun.
     this.log.addEventListener('wheel', (e) => e.deltaY < 0 && !e.ctrlKey && this.isFollowing && this.log.scrollTop > 0 && this.#anchor.hold(), { passive: true });
@@ -108,7 +108,7 @@ export class ThreadView {
     }, true);
     // Other targets are nodes of the application.
     this.log.addEventListener('keydown', (e) => this.log.contains(/** @type {Node} */ (e.target)) && this.#keydown(e));
-    replyGestures(this.rows, (li) => this.#action([...this.#drawn.values()].find((drawn) => drawn.li === li)?.row, 'reply')?.run());
+    replyGestures(this.rows, (li) => runAction(this.#list.find(li), 'reply'));
     this.pill.addEventListener('click', () => {
       this.log.focus({ preventScroll: true });
       this.toEnd();
@@ -149,9 +149,7 @@ export class ThreadView {
     this.#anchor.restore();
   }
 
-  /** Renders everything again, in another language. */
   reset() {
-    for (const drawn of this.#drawn.values()) drawn.sign = '';
     this.render();
   }
 
@@ -162,9 +160,8 @@ export class ThreadView {
     this.#track();
     if (key !== this.#key) {
       this.#key = key;
-      this.#drawn.clear();
-      this.#folds.reset();
-      this.#arrange([]);
+      this.#list.clear();
+      this.#messages = [];
       this.#anchor.place = this.#beforeGrowth = null;
       this.#passed = this.#unseen = '';
       this.#isPlaced = this.#above = this.#below = false;
@@ -183,7 +180,7 @@ export class ThreadView {
     const isOpening = !thread.loaded && thread.loading !== 'failed';
     const items = isOpening ? shown.filter(({ cached, state }) => cached || state !== 'sent') : shown;
     this.#reconcile({ ...thread, items }, conversation, this.heldId ?? this.#unseen);
-    drawLogHead(this.ui, this.store, conversation, thread, this.actions);
+    this.#drawHead(logHeadValues(this.store, conversation, thread, this.actions.greeting()));
     this.#settle();
   }
 
@@ -199,95 +196,19 @@ export class ThreadView {
     const middle = found < 0 ? thread.items.length - 1 : found;
     const items = thread.items.slice(Math.max(0, middle - REACH), middle + REACH);
     const rows = rowsOf({ ...thread, items }, conversation, (item) => isHidden(item, this.store.people));
-    markAlbums(rows, (row) => this.#albums.canContain(row));
-    const [from, to] = around(rows.length, rows.findIndex((row) => itemOf(row) === thread.items[middle]), ELEMENTS, (i) => this.#draw(rows[i]).size);
-    const shown = rows.slice(from, to);
+    const [from, to] = this.#list.draw(rows, rows.findIndex((row) => itemOf(row) === thread.items[middle]));
     this.#above = from > 0 || items[0] !== thread.items[0];
     this.#below = to < rows.length || items.at(-1) !== thread.items.at(-1);
-    const keep = new Set(shown.map((r) => r.key));
-    for (const key of this.#drawn.keys()) if (!keep.has(key)) this.#drawn.delete(key);
-
-    const focused = /** @type {HTMLElement | null} */ (this.rows.contains(this.ui.focused) ? this.ui.focused : null);
-    this.#arrange(shown.map((row) => /** @type {Drawn} */ (this.#drawn.get(row.key))));
-    // An element loses the focus when it is moved or removed.
-    if (focused && focused !== this.ui.focused) (focused.isConnected ? focused : this.log).focus({ preventScroll: true });
-  }
-
-  /** Puts these rows into the page, and removes all others. @param {Drawn[]} drawn */
-  #arrange(drawn) {
-    this.#messages = drawn.flatMap(({ row, li }) => ('item' in row ? [{ key: row.key, id: row.item.id, li }] : []));
-    arrange(this.rows, this.#albums.group(drawn));
-  }
-
-  /** @param {Row} row */
-  #draw(row) {
-    const { people } = this.store;
-    const sign = signature(this.ui, row, people, this.actions);
-    const state = stateOf(row, people, this.actions);
-    const old = this.#drawn.get(row.key);
-    if (old?.sign === sign) {
-      old.row = row;
-      if (old.state !== state && row.as === 'bubble') {
-        old.state = state;
-        updateBubble(this.ui, old.li, row, people, this.actions);
-        old.size = sizeOf(old.li);
-      }
-      return old;
-    }
-    const li = createRow(this.ui, row, people, this.actions);
-    const [oldText, text] = [old?.li, li].map((one) => one?.querySelector('.bubble-text > .markdown'));
-    // The reader may be selecting, scrolling or clicking in a text that grows. Only a long one has a listener.
-    if (old?.li.matches('.unfinished') && row.as === 'bubble' && oldText && text && !text.querySelector('button.link')) {
-      morph(oldText, text);
-      updateBubble(this.ui, old.li, row, people, this.actions);
-      return Object.assign(old, { sign, state, row, size: sizeOf(old.li) });
-    }
-    this.#addMenu(li, row.key);
-    if (row.as === 'bubble' && !row.album) this.#folds.add(li, row, people);
-    const focused = old?.li.contains(this.ui.focused);
-    old?.li.replaceWith(li);
-    const drawn = { li, sign, state, row, size: sizeOf(li) };
-    this.#drawn.set(row.key, drawn);
-    if (focused) li.focus({ preventScroll: true });
-    return drawn;
-  }
-
-  // ---- actions ----
-
-  /** @param {HTMLLIElement} li @param {string} key */
-  #addMenu(li, key) {
-    const more = li.querySelector('.message-more');
-    const bubble = li.querySelector('.bubble') ?? (more && li);
-    more?.addEventListener('click', () => this.#menu(key, more));
-    if (bubble instanceof HTMLElement) pressed(bubble, (at) => this.#menu(key, at));
-  }
-
-  /** The caption of an album belongs to its first photo. @param {HTMLElement} li @param {import('../model/rows.js').Bubble} first */
-  #addAlbum(li, first) {
-    const caption = li.querySelector('.album-caption');
-    if (caption instanceof HTMLElement) pressed(caption, (at) => this.#menu(first.key, at));
-    this.#folds.add(li, first, this.store.people);
-  }
-
-  /** An action of a message's menu, by its icon. @param {Row | undefined} row @param {string} symbol */
-  #action(row, symbol) {
-    return row && actionsOf(this.ui, row, this.actions).find((action) => action.icon === symbol);
+    this.#messages = this.#list.drawn.flatMap(({ row, li }) => ('item' in row ? [{ key: row.key, id: row.item.id, li }] : []));
   }
 
   /** Edits the user's newest text. */
   editLast() {
     if (this.#below) return;
-    const own = [...this.#drawn.values()].map(({ row }) => row).filter((row) => row.as === 'bubble' && row.item.mine && row.what.as === 'text');
+    const own = this.#list.drawn.filter(({ row }) => row.as === 'bubble' && row.item.mine && row.what.as === 'text');
     // A message that is being sent has no id, and is the newest.
-    const order = (/** @type {Row} */ row) => itemOf(row)?.id || '~';
-    this.#action(own.sort((a, b) => (order(a) < order(b) ? -1 : 1)).at(-1), 'compose')?.run();
-  }
-
-  /** @param {string} key @param {Element | {x: number, y: number}} anchor */
-  #menu(key, anchor) {
-    const { t } = this.ui;
-    const drawn = this.#drawn.get(key);
-    if (drawn) openMenu(this.ui, anchor, actionsOf(this.ui, drawn.row, this.actions), t('message.actions'), drawn.li);
+    const order = (/** @type {{row: Row}} */ { row }) => itemOf(row)?.id || '~';
+    runAction(own.sort((a, b) => (order(a) < order(b) ? -1 : 1)).at(-1), 'compose');
   }
 
   // ---- scrolling ----
@@ -399,15 +320,9 @@ export class ThreadView {
   }
 
   #drawPill() {
-    const { t, texts } = this.ui;
-    const c = this.store.conversations.get(this.#key);
+    const unread = this.store.conversations.get(this.#key)?.unread;
     this.pill.hidden = this.isFollowing;
-    if (this.isFollowing) return;
-    const text = c?.unread ? t('thread.pill', { n: countText(c.unread) }) : '';
-    this.pill.classList.toggle('counted', text !== '');
-    if (this.pill.dataset.text === `${text} ${texts.revision}`) return;
-    this.pill.dataset.text = `${text} ${texts.revision}`;
-    fill(this.pill, text ? h('span', {}, text) : h('span', { class: 'sr-only' }, t('thread.down')), icon('down'));
+    if (!this.isFollowing) this.#labelPill(unread ? this.ui.t('thread.pill', { n: countText(unread) }) : '');
   }
 
   // ---- keyboard ----
@@ -423,11 +338,11 @@ export class ThreadView {
       this.toEnd();
       this.#messages.at(-1)?.li.focus({ preventScroll: true });
     } else if ((e.key === 'Enter' && this.ui.focused === current) || e.key === 'ContextMenu' || (e.key === 'F10' && e.shiftKey)) {
-      const found = [...this.#drawn].find(([, d]) => d.li === current);
+      const found = this.#list.find(current);
       if (!found) return;
       const inner = current?.querySelector('.bubble a, .bubble button:not(.quote, .person-link)');
       if (e.key === 'Enter' && inner instanceof HTMLElement) inner.click();
-      else this.#menu(found[0], /** @type {Element} */ (current?.querySelector('.bubble') ?? current));
+      else found.openMenu(/** @type {Element} */ (current?.querySelector('.bubble') ?? current));
     } else return;
     e.preventDefault();
   }

@@ -85,7 +85,7 @@ export function showAnnouncement(contacts, key) {
     depends: (group) => [group.announcement, group.announcement_at, group.can.edit, author(group)],
     draw: (group) => [
       h('p', { class: 'hint' }, origin(group)),
-      formatted(ui, group.announcement, { mentioned: [] }, people),
+      formatted(group.announcement),
       group.can.edit && ui.has('options') && h('div', { class: 'dialog-actions' }, editButton(group)),
     ],
   });

@@ -4,6 +4,7 @@
 
 import { bytes, listTime } from '../../format.js';
 import { isHidden } from '../../model/blocked.js';
+import { typesIn } from '../../model/classes.js';
 import { describe } from '../../model/content.js';
 import { attachment } from '../composer/attachment-card.js';
 import { dialog } from '../dialogs.js';
@@ -52,11 +53,11 @@ export class Gallery {
     this.#tabs = [
       {
         title: t('gallery.pictures'),
-        types: ['RC:ImgMsg', 'RC:GIFMsg', 'RC:SightMsg'],
+        types: typesIn('pictures'),
         list: h('ul', { class: 'gallery' }),
         state: 'new',
       },
-      { title: t('gallery.files'), types: ['RC:FileMsg'], list: h('ul', { class: 'gallery-files' }), state: 'new' },
+      { title: t('gallery.files'), types: typesIn('files'), list: h('ul', { class: 'gallery-files' }), state: 'new' },
     ];
     this.#tab = this.#tabs[0];
 

@@ -2,101 +2,70 @@
  * Draws the bubble around the photos of an album. Each photo stays a row of its own, with its menu and its reactions.
  */
 
-import { keyOf } from '../../model/conversation.js';
-import { bubbleCaption, bubbleHead } from '../bubble.js';
 import { arrange, h } from '../dom.js';
-import { signature } from '../message.js';
-import { partOf, senderFace, senderName, showsSender } from './sender.js';
+import { drawer } from '../draw.js';
+import { formatted } from '../formatted.js';
+import { pressed } from '../menu.js';
+import { drawHead } from './bubble-head.js';
+import { surroundValues } from './bubble.js';
+import { partOf, senderFace, senderName, senderValues } from './sender.js';
 
-/** @typedef {import('../../model/rows.js').Bubble} Bubble */
 /**
- * @typedef {{li: HTMLElement, photos: HTMLElement, renderKey: string}} Drawn an album. It is drawn again when its
- *   `renderKey` changes
+ * @typedef {import('../../model/rows.js').Bubble} Bubble
+ * @typedef {import('./types.js').Scene} Scene
+ * @typedef {import('./types.js').RowContext} RowContext
  */
 
-export class Albums {
-  /** By the key of their first row. @type {Map<string, Drawn>} */
-  #drawn = new Map();
-  #onCreate;
-
-  /**
-   * @param {import('../ui.js').Ui} ui
-   * @param {import('../../model/people.js').People} people
-   * @param {import('../message.js').MessageActions} actions
-   * @param {(li: HTMLElement, first: Bubble) => void} onCreate gets a new album before it has its photos
-   */
-  constructor(ui, people, actions, onCreate) {
-    this.ui = ui;
-    this.people = people;
-    this.actions = actions;
-    this.#onCreate = onCreate;
-  }
-
-  /** Whether a message can be in an album. @param {Bubble} row */
-  canContain({ what, item }) {
-    const hasThumbnail = (what.as === 'image' || what.as === 'video') && what.data !== '';
-    return hasThumbnail && !this.ui.site.isCompact && !this.ui.renderers?.draws(item);
-  }
-
-  /**
-   * Puts the photos into their albums.
-   *
-   * @param {{li: HTMLElement, row: import('../../model/rows.js').Row}[]} rows
-   * @returns {HTMLElement[]} the albums and the other rows, in their order
-   */
-  group(rows) {
-    /** @type {Map<string, Drawn>} */
-    const drawn = new Map();
-    const elements = rows.flatMap(({ li, row }) => {
-      const album = albumOf(row);
-      if (!album) return [li];
-      if (drawn.has(album[0].key)) return [];
-
-      const drawnAlbum = this.#draw(album);
-      const photos = rows.filter((other) => albumOf(other.row) === album).map((photo) => photo.li);
-      arrange(drawnAlbum.photos, photos);
-      drawn.set(album[0].key, drawnAlbum);
-      return [drawnAlbum.li];
-    });
-    this.#drawn = drawn;
-    return elements;
-  }
-
-  /** @param {Bubble[]} album */
-  #draw(album) {
-    const { ui, people, actions } = this;
-    const [first] = album;
-    const renderKey = `${ui.texts.revision} ${signature(ui, first, people, actions)}`;
-    const old = this.#drawn.get(first.key);
-    const drawn = old?.renderKey === renderKey ? old : { ...this.#create(first), renderKey };
-    // These classes mark the ends of a run of messages from one sender.
-    drawn.li.classList.toggle('first', first.first);
-    drawn.li.classList.toggle('last', album[album.length - 1].last);
-    return drawn;
-  }
-
-  /** @param {Bubble} first */
-  #create(first) {
-    const { ui, people, actions } = this;
-    const { item } = first;
-    const person = people.person(item.from, keyOf(item.kind, item.target));
-    const withName = showsSender(ui, item, people);
-    const caption = bubbleCaption(ui, first, people);
-    const photos = h('ol', { class: 'album-photos' });
-    const bubble = h(
-      'div',
-      { class: 'bubble bubble-album', part: partOf('bubble', item) },
-      withName && senderName(ui, person),
-      bubbleHead(ui, first, people, actions),
-      photos,
-      caption && h('div', { class: 'album-caption' }, caption),
-    );
-    const props = { class: `album ${item.mine ? 'mine' : 'theirs'}`, part: partOf('message', item) };
-    const li = h('li', props, withName && senderFace(ui, person, actions), bubble);
-    this.#onCreate(li, first);
-    return { li, photos };
-  }
+/** Whether a message can be in an album. @param {import('../ui.js').Ui} ui @param {Bubble} row */
+export function fitsAlbum(ui, { what, item }) {
+  const hasThumbnail = (what.as === 'image' || what.as === 'video') && what.data !== '';
+  return hasThumbnail && !ui.site.isCompact && !ui.renderers?.draws(item);
 }
 
-/** @param {import('../../model/rows.js').Row} row */
-const albumOf = (row) => (row.as === 'bubble' ? row.album : undefined);
+/** @param {Bubble[]} album @param {Scene} scene */
+export function albumValues(album, scene) {
+  const [first] = album;
+  return {
+    frame: { sender: senderValues(first.item, scene), ...surroundValues(first, scene) },
+    isFirst: first.first,
+    isLast: album[album.length - 1].last,
+  };
+}
+
+/** @typedef {ReturnType<typeof albumValues>} Values */
+
+/** @param {Values['frame']} frame @param {RowContext} context */
+function drawAlbum({ sender, head, caption, fold }, context) {
+  const { ui } = context;
+  const list = h('ol', { class: 'album-photos' });
+  const bubble = h(
+    'div',
+    { class: 'bubble bubble-album', part: partOf('bubble', sender) },
+    senderName(ui, sender),
+    drawHead(head, context),
+    list,
+  );
+  if (caption) {
+    const words = bubble.appendChild(h('div', { class: 'album-caption' }, formatted(caption)));
+    pressed(words, context.openMenu);
+    context.fold(words, fold);
+  }
+
+  const props = { class: `album ${sender.isMe ? 'mine' : 'theirs'}`, part: partOf('message', sender) };
+  return { li: h('li', props, senderFace(ui, sender), bubble), list };
+}
+
+/**
+ * @param {RowContext} context of the first photo, to which the caption belongs
+ * @returns {(values: Values, photos: Element[]) => HTMLElement}
+ */
+export function albumDrawer(context) {
+  const frameOf = drawer(context.ui, (/** @type {Values['frame']} */ frame) => drawAlbum(frame, context));
+  return ({ frame, isFirst, isLast }, photos) => {
+    const { li, list } = frameOf(frame);
+    li.classList.toggle('first', isFirst);
+    li.classList.toggle('last', isLast);
+    arrange(list, photos);
+    return li;
+  };
+}

@@ -1,5 +1,5 @@
 /**
- * The bubble of a call's record.
+ * The body of a call's record.
  */
 
 import { outcomeText, recordOf, titleKey } from '../../model/calls.js';
@@ -7,17 +7,25 @@ import { attachmentParts } from '../composer/attachment-card.js';
 import { h } from '../dom.js';
 
 /**
- * @param {import('../ui.js').Ui} ui
- * @param {import('../../model/types.js').Message} m
- * @param {import('../bubble.js').BubbleActions} actions
+ * @param {{canCall(): boolean, call(video: boolean): void}} calling with the other user of the open conversation
+ * @returns {import('./types.js').Body}
  */
-export function callRecord({ t, now }, m, actions) {
-  const record = recordOf(m, now());
-  if (!record) return null;
+export const callRecord = ({ canCall, call }) => ({
+  values({ item }, { ui: { t, now } }) {
+    const record = recordOf(item, now());
+    if (!record) return null;
 
-  const { isVideo, outcome } = record;
-  const inner = attachmentParts(isVideo ? 'camera' : 'phone', t(titleKey(record)), [outcomeText(record, t)]);
-  const props = { class: 'attachment call-record', 'data-outcome': outcome };
-  if (!actions.canCall()) return h('div', props, inner);
-  return h('button', { ...props, type: 'button', title: t('call.again'), onclick: () => actions.call(isVideo) }, inner);
-}
+    const { isVideo, outcome } = record;
+    return { isVideo, outcome, title: t(titleKey(record)), fact: outcomeText(record, t), isButton: canCall() };
+  },
+
+  draw(values, { ui }) {
+    if (!values) return { kind: 'call', body: null };
+
+    const { isVideo, outcome, title, fact, isButton } = values;
+    const inner = attachmentParts(isVideo ? 'camera' : 'phone', title, [fact]);
+    const props = { class: 'attachment call-record', 'data-outcome': outcome };
+    const buttonProps = { ...props, type: 'button', title: ui.t('call.again'), onclick: () => call(isVideo) };
+    return { kind: 'call', body: isButton ? h('button', buttonProps, inner) : h('div', props, inner) };
+  },
+});

@@ -11,6 +11,23 @@ import { h } from '../dom.js';
 /** A bubble is not folded for less than this, px. */
 const TOLERANCE = 2;
 
+/** @typedef {'' | 'group' | 'live'} Fold the limit of a bubble's height. `live`: the lower one of chatrooms */
+
+/**
+ * The streamed answer of a bot is meant to be seen whole.
+ *
+ * @param {import('../../model/types.js').Item} item
+ * @param {import('./types.js').Scene} scene
+ * @returns {Fold}
+ */
+export function foldOf(item, { ui, people }) {
+  // Chatrooms have no streams, but any sender can claim one.
+  if (item.kind === KIND.room) return 'live';
+  if (item.streamed || item.unfinished) return '';
+  if (ui.site.isCompact) return 'live';
+  return hasMembers(item) && !people.partner(item) ? 'group' : '';
+}
+
 export class Folds {
   /** Keys of the rows that the user has unfolded. @type {Set<string>} */
   #unfolded = new Set();
@@ -30,29 +47,17 @@ export class Folds {
   }
 
   /** Another conversation is shown. */
-  reset() {
+  clear() {
     this.#unfolded.clear();
     this.#observer.disconnect();
   }
 
-  /**
-   * Limits the height of a new row. The streamed answer of a bot and the site's own drawings are meant to be seen
-   * whole.
-   *
-   * @param {HTMLElement} li
-   * @param {import('../../model/rows.js').Bubble} row
-   * @param {import('../../model/people.js').People} people
-   */
-  add(li, { key, item }, people) {
-    const bubble = li.querySelector('.album-caption, .bubble:not(.bubble-own, .bubble-album)');
-    const isRoomLike = item.kind === KIND.room || this.ui.site.isCompact;
-    const hasManyWriters = isRoomLike || (hasMembers(item) && !people.partner(item));
-    // Chatrooms have no streams, but any sender can claim one.
-    const isStreamed = (item.streamed || item.unfinished) && item.kind !== KIND.room;
-    if (!bubble || !hasManyWriters || isStreamed || this.#unfolded.has(key)) return;
+  /** Limits the height of a new bubble. @param {Element} bubble @param {string} key of its row @param {Fold} fold */
+  add(bubble, key, fold) {
+    if (!fold || this.#unfolded.has(key)) return;
 
     bubble.classList.add('limited');
-    bubble.classList.toggle('limited-live', isRoomLike);
+    bubble.classList.toggle('limited-live', fold === 'live');
     // The keyboard and the browser's search can scroll to what is cut off. That unfolds the bubble.
     bubble.addEventListener('scroll', () => {
       if (bubble.scrollTop > 0) this.#unfold(bubble);

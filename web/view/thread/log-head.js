@@ -8,7 +8,7 @@ import { fill, h } from '../dom.js';
 /** @typedef {import('../../model/types.js').Thread} Thread */
 
 /** @param {Thread} thread @param {string} greeting */
-function stateOf({ loading, loaded, more, items }, greeting) {
+function phaseOf({ loading, loaded, more, items }, greeting) {
   if (loading === 'failed') return 'failed';
   if (!loaded && items.some((item) => item.cached)) return 'cached'; // the banner reports a missing connection
   if (!loaded || loading) return 'loading';
@@ -29,24 +29,26 @@ export function hintOf(store, c) {
 }
 
 /**
- * @param {import('../ui.js').Ui} ui
  * @param {import('../../model/store.js').Store} store
  * @param {import('../../model/types.js').Conversation} c
  * @param {Thread} thread
- * @param {{greeting(): string, older(): void}} actions
+ * @param {string} greeting
  */
-export function drawLogHead({ t, texts, avatar, byId }, store, c, thread, actions) {
+export function logHeadValues(store, c, thread, greeting) {
   const { people } = store;
-  const head = byId('log-head', HTMLElement);
-  const peer = people.peer(c);
-  const greeting = actions.greeting();
   // A conversation that has ended or is unavailable gets neither a greeting nor a hint.
   const isOver = people.formerPartner(c) !== '' || people.isUnavailable(c);
-  const state = thread.loaded && !thread.loading && isOver ? 'loaded' : stateOf(thread, greeting);
-  const hint = hintOf(store, c);
-  const renderKey = `${state} ${hint} ${peer.name} ${peer.portrait} ${greeting} ${texts.revision}`;
-  if (head.dataset.sign === renderKey) return;
-  head.dataset.sign = renderKey;
+  const state = thread.loaded && !thread.loading && isOver ? 'loaded' : phaseOf(thread, greeting);
+  return { state, hint: hintOf(store, c), peer: people.peer(c), greeting };
+}
+
+/**
+ * @param {import('../ui.js').Ui} ui
+ * @param {ReturnType<typeof logHeadValues>} values
+ * @param {{older(): void}} actions
+ */
+export function drawLogHead({ t, avatar, byId }, { state, hint, peer, greeting }, actions) {
+  const head = byId('log-head', HTMLElement);
   head.className = `log-head log-${state}`;
 
   if (state === 'failed') {

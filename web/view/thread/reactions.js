@@ -1,15 +1,13 @@
 /**
- * The reactions below a message, and those that its menu offers.
+ * The reactions below a message.
  */
 
 import { NAMED_REACTORS } from '../../model/content.js';
 import { beginning } from '../../model/fields.js';
 import { joinNames } from '../../model/notices.js';
 import { fill, h } from '../dom.js';
-
-/** @typedef {import('../ui.js').Ui} Ui */
-
-export const OFFERED = ['👍', '❤️', '😂', '😮', '😢', '🙏'];
+import { drawer } from '../draw.js';
+import { pressed } from '../menu.js';
 
 /** Reactions that a message shows. Its dialog has all. */
 const MAX_SHOWN = 12;
@@ -25,34 +23,46 @@ export function shownReactions(reactions) {
   return reactions.filter((reaction) => most.includes(reaction));
 }
 
-/**
- * @param {Ui} ui
- * @param {Element} place
- * @param {import('../../model/types.js').Item} item
- * @param {import('../../model/people.js').People} people
- * @param {{toggle(emoji: string): void, showAll(): void}} actions
- */
-export function drawReactions(ui, place, { reactions = [] }, people, { toggle, showAll }) {
-  const { t } = ui;
-  const focusedEmoji = place.contains(ui.focused) && ui.focused?.getAttribute('data-emoji');
+/** @param {import('../../model/types.js').Item} item @param {import('./types.js').Scene} scene */
+export function reactionValues({ reactions }, { ui, people }) {
+  if (!reactions?.length || !ui.has('reactions')) return null;
 
-  const buttons = shownReactions(reactions).map(({ emoji, users }) => {
+  const shown = shownReactions(reactions).map(({ emoji, users }) => {
     const names = users.map((id, i) => (i < NAMED_REACTORS ? people.name(id) : ''));
-    const props = {
-      type: 'button',
-      class: 'reaction',
-      'data-emoji': emoji,
-      'aria-pressed': String(users.includes(people.me.id)),
-      title: joinNames(names, t),
-      onclick: () => toggle(emoji),
-    };
-    return h('button', props, h('bdi', {}, reactionLabel(emoji)), ` ${users.length}`);
+    return { emoji, count: users.length, isMine: users.includes(people.me.id), title: joinNames(names, ui.t) };
   });
-  const rest = reactions.length - buttons.length;
-  const restProps = { type: 'button', class: 'reaction', title: t('reactions.show'), onclick: showAll };
-  fill(place, buttons, rest > 0 && h('button', restProps, `+${rest}`));
+  return { shown, rest: reactions.length - shown.length };
+}
 
-  if (!focusedEmoji) return;
-  const successor = buttons.find((button) => button.dataset.emoji === focusedEmoji) ?? place.closest('li');
-  successor?.focus({ preventScroll: true });
+/**
+ * @param {Element} note of the message. The reactions precede it
+ * @param {import('./types.js').RowContext} context
+ */
+export function reactionsDrawer(note, { ui, actions, item }) {
+  const showAll = () => actions.reactors(item());
+  const toggle = (/** @type {string} */ emoji) => (actions.canWrite() ? actions.react(item(), emoji) : showAll());
+  /** Most messages never need it. @type {HTMLElement | undefined} */
+  let place;
+
+  return drawer(ui, (/** @type {ReturnType<typeof reactionValues>} */ values) => {
+    if (values && !place) {
+      place = h('div', { class: 'reactions' });
+      pressed(place, showAll);
+      note.before(place);
+    }
+    if (!place) return;
+
+    const { shown = [], rest = 0 } = values ?? {};
+    const buttons = shown.map(({ emoji, count, isMine, title }) => {
+      const props = { type: 'button', class: 'reaction', 'data-emoji': emoji, 'aria-pressed': String(isMine), title };
+      return h('button', { ...props, onclick: () => toggle(emoji) }, h('bdi', {}, reactionLabel(emoji)), ` ${count}`);
+    });
+    const restProps = { type: 'button', class: 'reaction', title: ui.t('reactions.show'), onclick: showAll };
+    const focusedEmoji = place.contains(ui.focused) && ui.focused?.getAttribute('data-emoji');
+    fill(place, buttons, rest > 0 && h('button', restProps, `+${rest}`));
+
+    if (!focusedEmoji) return;
+    const successor = buttons.find((button) => button.dataset.emoji === focusedEmoji) ?? place.closest('li');
+    successor?.focus({ preventScroll: true });
+  });
 }

@@ -3,16 +3,16 @@
  */
 
 import { hue } from '../../format.js';
-import { hasMembers, KIND } from '../../model/conversation.js';
+import { hasMembers, keyOf, KIND } from '../../model/conversation.js';
 import { h } from '../dom.js';
 import { personLink } from '../person-link.js';
 
 /** @typedef {import('../ui.js').Ui} Ui */
 /** @typedef {import('../../model/types.js').Item} Item */
-/** @typedef {import('../../model/types.js').Person} Person */
+/** @typedef {ReturnType<typeof senderValues>} Sender */
 
-/** The CSS parts of an element of a message. @param {string} name @param {Item} item */
-export const partOf = (name, item) => (item.mine ? `${name} own` : name);
+/** The CSS parts of an element of a message. @param {string} name @param {Sender} sender */
+export const partOf = (name, { isMe }) => (isMe ? `${name} own` : name);
 
 /**
  * Whether a message needs its sender's name, because the side on which it stands does not tell who that is.
@@ -20,7 +20,7 @@ export const partOf = (name, item) => (item.mine ? `${name} own` : name);
  * @param {Item} item
  * @param {import('../../model/people.js').People} people
  */
-export function showsSender(ui, item, people) {
+function showsSender(ui, item, people) {
   if (ui.site.isCompact) return true;
   if (item.mine) return false;
   // The site's title has replaced the name of the other member.
@@ -28,11 +28,29 @@ export function showsSender(ui, item, people) {
   return (people.showsMembers(item) || item.kind === KIND.room) && item.from !== people.partner(item);
 }
 
-/** @param {Ui} ui @param {Person} person */
-export function senderName(ui, { id, name }) {
+/** @param {Item} item @param {import('./types.js').Scene} scene */
+export function senderValues(item, { ui, people, actions }) {
+  const { id, name, portrait } = people.person(item.from, keyOf(item.kind, item.target));
+  const hasName = showsSender(ui, item, people);
+  const hasFace = hasName && !ui.site.isCompact;
+  return {
+    isMe: item.mine,
+    // What is not shown is left out, so that a change of it does not replace the row.
+    person: { id, name: item.mine && !hasName ? '' : name, portrait: hasFace ? portrait : '' },
+    hasName,
+    hasFace,
+    isButton: hasName && ui.site.hasPersonButtons,
+    hasCard: hasFace && actions.hasCards(),
+  };
+}
+
+/** @param {Ui} ui @param {Sender} sender */
+export function senderName(ui, { person: { id, name }, hasName, isButton }) {
+  if (!hasName) return null;
+
   const el = personLink(ui, id, `message-name hue-${hue(id)}`, name);
   // Each message names its sender to screen readers anyway.
-  if (!el.matches('button')) el.setAttribute('aria-hidden', 'true');
+  if (!isButton) el.setAttribute('aria-hidden', 'true');
   return el;
 }
 
@@ -40,14 +58,13 @@ export function senderName(ui, { id, name }) {
  * The picture beside a message. The Tab key skips it, because the name or the menu of the message does the same.
  *
  * @param {Ui} ui
- * @param {Person} person
- * @param {{hasCards(): boolean}} actions
+ * @param {Sender} sender
  */
-export function senderFace(ui, person, actions) {
-  if (ui.site.isCompact) return null;
+export function senderFace(ui, { person, hasFace, isButton, hasCard }) {
+  if (!hasFace) return null;
 
   const face = ui.avatar(person, { size: 'small' });
-  if (!actions.hasCards() && !ui.site.hasPersonButtons) return personLink(ui, person.id, 'message-avatar', face);
+  if (!hasCard && !isButton) return personLink(ui, person.id, 'message-avatar', face);
 
   const label = ui.t('card.of', { name: person.name });
   const props = {

@@ -1,0 +1,103 @@
+/**
+ * The menu of a message.
+ */
+
+import { classOf } from '../../model/classes.js';
+import { KIND } from '../../model/conversation.js';
+import { hasLongFraction, hasRoundedNumber } from '../../model/fields.js';
+import { textOf } from '../../model/replies.js';
+import { copyText } from '../clipboard.js';
+import { h, icon } from '../dom.js';
+import { siteActions } from '../menu.js';
+import { linkOf } from './bodies.js';
+
+/**
+ * @typedef {import('../ui.js').Ui} Ui
+ * @typedef {import('../menu.js').Action} Action
+ * @typedef {import('../../model/rows.js').Row} Row
+ * @typedef {import('../../model/types.js').Item} Item
+ * @typedef {import('./types.js').MessageActions} MessageActions
+ */
+
+const REACTIONS = ['👍', '❤️', '😂', '😮', '😢', '🙏'];
+
+/**
+ * Whether a message has failed because its receiver is not a friend.
+ * @param {Item} item
+ * @param {MessageActions} actions
+ */
+export const needsFriend = (item, actions) =>
+  item.error === 'not_friends' && item.kind === KIND.private && actions.hasCards();
+
+/** @param {Ui} ui @param {Row} row @param {MessageActions} actions */
+export const actionsOf = (ui, row, actions) => [...entries(ui, row, actions)];
+
+/** Each drawing asks this, so it stops at the first entry. @param {Ui} ui @param {Row} row @param {MessageActions} actions */
+export function hasActions(ui, row, actions) {
+  const canCopy = row.as === 'bubble' && row.what.as === 'text';
+  return canCopy || !entries(ui, row, actions).next().done;
+}
+
+/** @param {Ui} ui @param {Row} row @param {MessageActions} actions @returns {Generator<Action>} */
+function* entries(ui, row, actions) {
+  // Any client can send a notice, so others can report and delete it.
+  if (row.as === 'line' && row.item.state === 'sent') yield* actions.moderation(row.item);
+  if (row.as !== 'bubble') return;
+
+  const { item, what } = row;
+  /** @type {(key: string, symbol: Action['icon'], run: (item: Item) => void, danger?: boolean) => Action} */
+  const entry = (key, symbol, run, danger = false) => ({
+    label: ui.t(key),
+    icon: symbol,
+    danger,
+    run: () => run(item),
+  });
+
+  const isComplete = item.state === 'sent' && !item.unfinished;
+  const isKnown = what.as !== 'unknown';
+  const hasAudience = !(item.to_users?.length && actions.rights().forbids('directed'));
+  const canQuote = isComplete && hasAudience && (isKnown || ui.renderers?.draws(item));
+  if (canQuote && actions.canWrite() && ui.has('reply')) yield entry('message.reply', 'reply', actions.reply);
+  if (what.as === 'text') yield entry('message.copy', 'copy', () => copyText(ui, textOf(item) ?? ''));
+
+  if (row.progress === 'failed') {
+    if (needsFriend(item, actions)) yield entry('friend.ask', 'invite', actions.befriend);
+    yield entry('retry', 'retry', actions.retry);
+    yield entry('message.delete', 'trash', actions.drop, true);
+  } else if (item.upload) yield entry('cancel', 'close', actions.drop);
+  if (!isComplete) return;
+
+  const isRecord = isKnown && classOf(item)?.isRecord;
+  const canRepeat = isKnown && !isRecord && !hasRoundedNumber(item.content);
+  const canForward = canRepeat && !ui.links.isGone(linkOf(what)) && actions.canForward();
+  if (canForward) yield entry('message.forward', 'forward', actions.forward);
+
+  const isInRoom = item.kind === KIND.room;
+  const canAmend = !isInRoom && actions.canWrite();
+  const canChange = item.mine && !item.locked && !isRecord && actions.canChange(item);
+  const canEdit = canAmend && canChange && item.origin !== 'server' && canRepeat && !hasLongFraction(item.content);
+  if (what.as === 'text' && canEdit && ui.has('edit')) yield entry('message.edit', 'compose', actions.edit);
+
+  const pinning = actions.pinning(item);
+  if (pinning) yield entry(`message.${pinning}`, 'pushpin', actions.pin);
+
+  const isInGroup = actions.isInGroup(item);
+  if (!item.mine && (isInGroup || isInRoom) && actions.hasCards()) yield entry('card', 'person', actions.card);
+  if (item.mine && isInGroup) yield entry('readers.show', 'eye', actions.readers);
+  if (item.reactions?.length && ui.has('reactions')) yield entry('reactions.show', 'smile', actions.reactors);
+  if (canChange && ui.has('recall')) yield entry('message.recall', 'undo', actions.recall, true);
+  if (!isInRoom && ui.has('delete')) yield entry('message.remove', 'trash', actions.remove, true);
+
+  yield* siteActions(ui.site.messageActions(item));
+  yield* actions.moderation(item);
+  if (!canAmend || !ui.has('reactions')) return;
+  yield* REACTIONS.map((emoji) => ({ label: emoji, run: () => actions.react(item, emoji) }));
+}
+
+/** The button that opens the menu. @param {import('./types.js').RowContext} context */
+export function menuButton({ ui, openMenu }) {
+  const label = ui.t('message.actions');
+  const props = { type: 'button', class: 'icon-button message-more', tabindex: -1, 'aria-label': label, title: label };
+  const button = h('button', { ...props, 'aria-haspopup': 'menu', onclick: () => openMenu(button) }, icon('more'));
+  return button;
+}

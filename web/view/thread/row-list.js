@@ -1,0 +1,158 @@
+/**
+ * The rows of a thread that are in the page. A row keeps its drawer while it is there.
+ */
+
+import { markAlbums } from '../../model/albums.js';
+import { around } from '../../model/rows.js';
+import { arrange } from '../dom.js';
+import { openMenu } from '../menu.js';
+import { albumDrawer, albumValues, fitsAlbum } from './albums.js';
+import { actionsOf } from './message-menu.js';
+import { rowValues, threadRowDrawer } from './row.js';
+
+/**
+ * @typedef {import('../../model/rows.js').Row} Row
+ * @typedef {import('./types.js').Scene} Scene
+ * @typedef {import('./folds.js').Folds} Folds
+ */
+
+/** Elements of all rows in the page: those of about 300 messages. */
+const ELEMENTS = 3600;
+
+/** A row with its element, and with the latest state for its listeners. */
+class DrawnRow {
+  /** @type {HTMLLIElement | undefined} */
+  #li;
+  #scene;
+  #drawRow;
+  #drawAlbum;
+
+  /** @param {Row} row @param {Scene} scene @param {Folds} folds */
+  constructor(row, scene, folds) {
+    this.row = row;
+    this.#scene = scene;
+
+    const { key } = row;
+    const item = () => /** @type {import('../../model/rows.js').Bubble} */ (this.row).item;
+    /** @type {import('./types.js').RowContext} */
+    const context = {
+      ui: scene.ui,
+      actions: scene.actions,
+      key,
+      item,
+      openMenu: (anchor) => this.openMenu(anchor),
+      reveal: () => scene.people.reveal(item().id),
+      fold: (element, fold) => folds.add(element, key, fold),
+    };
+    this.#drawRow = threadRowDrawer(context);
+    this.#drawAlbum = albumDrawer(context);
+  }
+
+  get li() {
+    return /** @type {HTMLLIElement} */ (this.#li);
+  }
+
+  get actions() {
+    return actionsOf(this.#scene.ui, this.row, this.#scene.actions);
+  }
+
+  /** @param {Element | {x: number, y: number}} anchor */
+  openMenu(anchor) {
+    const { ui } = this.#scene;
+    openMenu(ui, anchor, this.actions, ui.t('message.actions'), this.li);
+  }
+
+  /** @param {Row} row @returns {number} the number of its elements */
+  draw(row) {
+    this.row = row;
+    const { li, size } = this.#drawRow(rowValues(row, this.#scene));
+    const old = this.#li;
+    this.#li = li;
+    if (!old || old === li) return size;
+
+    const hadFocus = old.contains(this.#scene.ui.focused);
+    old.replaceWith(li);
+    if (hadFocus) li.focus({ preventScroll: true });
+    return size;
+  }
+
+  /** Draws the album that begins with this row. @param {DrawnRow[]} photos */
+  drawAlbum(photos) {
+    const album = /** @type {import('../../model/rows.js').Bubble} */ (this.row).album ?? [];
+    const elements = photos.map(({ li }) => li);
+    return this.#drawAlbum(albumValues(album, this.#scene), elements);
+  }
+}
+
+export class RowList {
+  /** In their order. @type {DrawnRow[]} */
+  drawn = [];
+  #element;
+  #scene;
+  #folds;
+
+  /** @param {HTMLElement} element @param {Scene} scene @param {Folds} folds */
+  constructor(element, scene, folds) {
+    this.#element = element;
+    this.#scene = scene;
+    this.#folds = folds;
+  }
+
+  /** @param {Element | null} li */
+  find(li) {
+    return this.drawn.find((one) => one.li === li);
+  }
+
+  clear() {
+    this.#folds.clear();
+    this.drawn = [];
+    this.#element.replaceChildren();
+  }
+
+  /**
+   * Draws as many rows around one as the page should have, and removes all others.
+   *
+   * @param {Row[]} rows
+   * @param {number} middle
+   * @returns {[number, number]} the index of the first drawn row, and the one after the last
+   */
+  draw(rows, middle) {
+    markAlbums(rows, (row) => fitsAlbum(this.#scene.ui, row));
+
+    const earlier = new Map(this.drawn.map((one) => [one.row.key, one]));
+    /** @type {DrawnRow[]} */
+    const drawn = new Array(rows.length);
+    const range = around(rows.length, middle, ELEMENTS, (i) => {
+      drawn[i] = earlier.get(rows[i].key) ?? new DrawnRow(rows[i], this.#scene, this.#folds);
+      return drawn[i].draw(rows[i]);
+    });
+    this.drawn = drawn.slice(...range);
+    this.#arrange();
+    return range;
+  }
+
+  #arrange() {
+    /** The rows of each child: one, or the photos of an album. @type {Map<unknown, DrawnRow[]>} */
+    const children = new Map();
+    for (const one of this.drawn) {
+      const group = albumOf(one.row) ?? one;
+      if (!children.get(group)?.push(one)) children.set(group, [one]);
+    }
+
+    const { ui } = this.#scene;
+    const { focused } = ui;
+    const hadFocus = this.#element.contains(focused);
+    const elements = [...children.values()].map((group) =>
+      albumOf(group[0].row) ? group[0].drawAlbum(group) : group[0].li,
+    );
+    arrange(this.#element, elements);
+
+    // An element loses the focus when it is moved or removed.
+    if (!hadFocus || focused === ui.focused) return;
+    const successor = focused?.isConnected ? /** @type {HTMLElement} */ (focused) : ui.byId('log', HTMLElement);
+    successor.focus({ preventScroll: true });
+  }
+}
+
+/** @param {Row} row */
+const albumOf = (row) => (row.as === 'bubble' ? row.album : undefined);

@@ -1,0 +1,78 @@
+/**
+ * What the drawing of a thread's rows shares.
+ */
+
+/**
+ * @typedef {import('../ui.js').Ui} Ui
+ * @typedef {import('../../model/types.js').Item} Item
+ * @typedef {import('../../model/rows.js').Bubble} Bubble
+ */
+
+/**
+ * @template {string} As
+ * @typedef {Extract<import('../../model/content.js').Description, {as: As}>} Shown
+ */
+
+/**
+ * @typedef {object} Scene the state from which values are computed
+ * @property {Ui} ui
+ * @property {import('../../model/people.js').People} people
+ * @property {MessageActions} actions
+ */
+
+/**
+ * @typedef {object} RowContext what a drawing function gets beside its values
+ * @property {Ui} ui
+ * @property {MessageActions} actions
+ * @property {string} key of the row
+ * @property {() => Item} item the message as it is now, for listeners
+ * @property {(anchor: Element | {x: number, y: number}) => void} openMenu
+ * @property {() => void} reveal shows a hidden message
+ * @property {(element: Element, fold: import('./folds.js').Fold) => void} fold limits the height of an element
+ */
+
+/**
+ * @typedef {object} Body draws what a class of messages shows in its bubble
+ * @property {(row: Bubble, scene: Scene) => unknown} [values] default: `row.what`. Other values replace the row
+ * @property {(row: Bubble, scene: Scene) => unknown} [live] the values that change in place
+ * @property {(values: any, context: RowContext) => DrawnBody} draw
+ *
+ * @typedef {object} DrawnBody
+ * @property {string} kind the bubble gets the CSS class `bubble-KIND`
+ * @property {Element | null} body
+ * @property {(live: any) => void} [update] gets the first `live` values, and each change of them
+ */
+
+/**
+ * @typedef {object} MessageActions
+ * @property {Record<string, Body>} [classes] the bodies that features add, by their `as`
+ * @property {(item: Item) => void} view opens a photo or a video in the viewer
+ * @property {(id: string) => void} jump scrolls to a message
+ * @property {() => boolean} canCall
+ * @property {(video: boolean) => void} call
+ * @property {() => boolean} canWrite whether the user can write in the open conversation
+ * @property {() => import('../../model/rights.js').Rights} rights
+ * @property {(item: Item) => boolean} canChange whether the user can still edit or recall an own message
+ * @property {(item: Item) => import('../menu.js').Action[]} moderation reporting, and what moderators can do
+ * @property {(item: Item) => void} reply
+ * @property {(item: Item) => void} forward
+ * @property {(item: Item) => void} edit
+ * @property {(item: Item, emoji: string) => void} react adds or removes a reaction
+ * @property {(item: Item) => void} remove deletes a message for this user
+ * @property {(item: Item) => void} recall
+ * @property {(item: Item) => string | undefined} waiting the user's change that the node has not confirmed yet
+ * @property {(item: Item) => void} retry
+ * @property {(item: Item) => void} drop deletes a message that was not sent
+ * @property {(text: string) => void} again edits the text of a recalled message
+ * @property {(item: Item) => void} readers shows who has read a message
+ * @property {(item: Item) => void} reactors shows who has reacted to a message
+ * @property {(item: Item) => boolean} isInGroup whether its conversation is shown as a group
+ * @property {() => boolean} canForward
+ * @property {() => boolean} hasCards
+ * @property {(item: Item) => void} card shows the card of the sender
+ * @property {(item: Item) => void} befriend sends a friend request to the receiver
+ * @property {(item: Item) => 'pin' | 'unpin' | ''} pinning what the user can do with the pin of a message
+ * @property {(item: Item) => void} pin pins or unpins a message
+ */
+
+export {};
