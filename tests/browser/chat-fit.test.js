@@ -87,6 +87,40 @@ describe('the chat fits the person', () => {
     await ann.leave();
   });
 
+  it('lets most words decide the direction, and takes a name before a comma for a mention', async (t) => {
+    const mo = await connect(t, 'mo', 'Mo');
+    await group('create', { groupId: 'desk', groupName: 'Desk' }, ['lea', 'mo']);
+    const say = (type, content) => mo.send({ kind: GROUP, target: 'desk', type, content });
+    const sentence = `Zoom ${HEBREW} בערב`;
+    await say('RC:TxtMsg', { content: `A list of things\n\n- ${sentence}`, format: 'markdown' });
+    await say('RC:ReferenceMsg', { content: 'ok', referMsgUserId: 'mo', referMsg: { content: sentence } });
+    await say('RC:TxtMsg', { content: sentence });
+    const lea = await Person.login('Lea');
+    const { page } = lea;
+    await lea.open('Desk');
+    await lea.message('A list of things').waitFor();
+
+    for (const place of ['.chat-line', '.text', '#rows .quote']) {
+      const all = await page.locator(place, { hasText: FIRST }).all();
+      assert.ok(all.length > 0, place);
+      for (const one of all) assert.ok(await readsFromRight(one), `${place}: ${await one.textContent()}`);
+    }
+
+    const field = page.locator('#input');
+    await field.pressSequentially('@');
+    await page.locator('#mentions', { hasText: 'Mo' }).waitFor();
+    await field.pressSequentially(`mo, ${FIRST}`);
+    assert.equal(await field.inputValue(), `@Mo, ${FIRST}`);
+    const { direction, unicodeBidi } = await field.evaluate((el) => {
+      const { direction, unicodeBidi } = getComputedStyle(el);
+      return { direction, unicodeBidi };
+    });
+    assert.deepEqual([direction, unicodeBidi], ['rtl', 'isolate']);
+    await field.press('Enter');
+    await page.locator('.mine .mention', { hasText: '@Mo' }).waitFor();
+    await lea.leave();
+  });
+
   it('marks edges and selections with forced colours, and names who types in a small group', async (t) => {
     const di = await connect(t, 'di');
     await connect(t, 'eve');

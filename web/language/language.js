@@ -3,6 +3,7 @@
  * module.
  */
 
+import { directionOf } from './direction.js';
 import { chooseLanguage } from './locale.js';
 import { problemsOf, usableTexts } from './own-texts.js';
 import { files } from '../texts/index.js';
@@ -13,9 +14,10 @@ import { fillIn, formOf, hasRightToLeft } from './wording.js';
 /** @typedef {import('./wording.js').Params} Params */
 
 /**
- * Returns the text for a key. `list` joins names as the language does: `Ann, Bo and Cy`.
+ * Returns the text for a key. `list` joins names as the language does: `Ann, Bo and Cy`. `number` writes a number, or a
+ * figure such as `999+` or `1:05`, with the digits of the locale.
  *
- * @typedef {((key: string, params?: Params) => string) & {list(names: string[]): string}} Translate
+ * @typedef {((key: string, params?: Params) => string) & {list(names: string[]): string, number(value: number | string): string}} Translate
  */
 
 /** What the chat can say if the file of its language does not arrive. @type {Table} */
@@ -29,6 +31,12 @@ const BUILT_IN = {
 
 /** These texts become the name of a group or a friend request. They are stored, so they get no direction marks. */
 const STORED = /^names\.|^friend\.greeting$/u;
+
+/** A number in the wording of a text. The digits of `MP4` or `UTF-8` belong to a name. */
+const WRITTEN_NUMBER = /(?<![\w-])\d+(?!\w)/gu;
+
+/** The invisible characters that begin a part with its own direction. */
+const ISOLATES = { ltr: '\u2066', rtl: '\u2067', auto: '\u2068' };
 
 /** Emits `change`. */
 export class Texts extends EventTarget {
@@ -143,6 +151,7 @@ export class Texts extends EventTarget {
   /** Until a language is loaded, most texts are empty. After that, an unknown key is its own text. @type {Translate} */
   t = Object.assign((/** @type {string} */ key, params = {}) => this.#text(key, params), {
     list: (/** @type {string[]} */ names) => this.#rules?.lists.format(names) ?? '',
+    number: (/** @type {number | string} */ value) => this.#number(value),
   });
 
   /** Explains an error. */
@@ -158,15 +167,25 @@ export class Texts extends EventTarget {
     const own = this.#own.get(key);
     const form = formOf(own ?? this.#table[key], params, own === undefined ? rules.filePlurals : rules.ownPlurals);
     const values = Object.entries(params).map(([name, value]) => {
-      if (typeof value === 'number') return [name, rules.numbers.format(value)];
+      if (typeof value === 'number') return [name, this.#number(value)];
+      if (name === 'n') return [name, this.#isolated(this.#number(value))];
       return [name, STORED.test(key) ? value : this.#isolated(value)];
     });
-    return fillIn(this.language, form, Object.fromEntries(values));
+    const wording = form.replace(WRITTEN_NUMBER, (digits) => this.#number(digits));
+    return fillIn(this.language, wording, Object.fromEntries(values));
+  }
+
+  /** @param {number | string} value @returns {string} */
+  #number(value) {
+    if (typeof value === 'string') return value.replace(/\d/gu, (digit) => this.#number(Number(digit)));
+    return this.#rules?.numbers.format(value) ?? String(value);
   }
 
   /** Gives a parameter a direction of its own where it could reorder the sentence around it. @param {string} value */
   #isolated(value) {
-    return value && (this.direction === 'rtl' || hasRightToLeft(value)) ? `\u2068${value}\u2069` : value;
+    return value && (this.direction === 'rtl' || hasRightToLeft(value))
+      ? `${ISOLATES[directionOf(value)]}${value}\u2069`
+      : value;
   }
 }
 

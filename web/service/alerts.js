@@ -4,6 +4,7 @@
  */
 
 import { Visibility } from '../base/visibility.js';
+import { withDirection } from '../language/direction.js';
 
 const MUTED = 'hongyan.muted';
 /** Time of the last sound of any tab. */
@@ -186,7 +187,7 @@ export class Alerts {
     const tag = worker ? key : `${key}${scope} ${this.client.user}`;
     const isPushed = this.client.pushEnabled && this.visibility.isHidden;
     const renotify = !isPushed && (await claimForThisTab(`${tag} ${last?.id}`));
-    const options = { body, tag, renotify };
+    const options = { body: withDirection(body), tag, renotify };
 
     try {
       const notification = new Notification(title, options);

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { directionOf, withDirection } from '../language/direction.js';
+import { Texts } from '../language/language.js';
 
 test('most words decide the direction, and mentions, addresses and code do not count', () => {
   for (const [text, expected] of [
@@ -21,4 +22,16 @@ test('most words decide the direction, and mentions, addresses and code do not c
 test('lines that begin in their own direction keep it', () => {
   for (const text of ['', '12:30', 'hello', 'لا يعمل Zoom', 'ok شكرا', '@سارة', 'See you all there\nشكرا'])
     assert.equal(directionOf(text), 'auto', text);
+});
+
+test('all numbers have the digits of the locale', async () => {
+  const texts = new Texts();
+  const { t } = texts;
+  await texts.use(['ar-EG']);
+  assert.deepEqual([12, '999+', '1:05'].map(t.number), ['١٢', '٩٩٩+', '١:٠٥']);
+  assert.equal(t('unread', { n: '3' }).replace(/[\u2068\u2069]/gu, ''), t('unread', { n: 3 }));
+  assert.match(t('requests.end'), /٣٠/u);
+
+  await texts.use(['en']);
+  assert.deepEqual([1200, '999+', '1:05'].map(t.number), ['1,200', '999+', '1:05']);
 });

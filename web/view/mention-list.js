@@ -5,6 +5,7 @@
  */
 
 import { distinctId } from '../format.js';
+import { directionOf } from '../language/direction.js';
 import { afterChange, EVERYBODY, findMentions, matching, mentionQuery, typedMention } from '../model/mentions.js';
 import { fill, h, reveal } from './dom.js';
 
@@ -58,6 +59,7 @@ export class MentionList {
   setText(text, chosen = []) {
     this.input.value = this.#text = text;
     this.chosen = chosen;
+    this.input.dir = directionOf(text, chosen);
     this.#close();
   }
 
@@ -66,6 +68,7 @@ export class MentionList {
     const { value, selectionStart: caret } = this.input;
     this.chosen = afterChange(this.chosen, this.#text, value, caret);
     this.#text = value;
+    this.input.dir = directionOf(value, this.chosen);
 
     const isTyped = inputType === 'insertText' || inputType === 'insertCompositionText';
     const found = isTyped && data && typedMention(value, caret - data.length, caret, this.members());

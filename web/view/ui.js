@@ -8,6 +8,7 @@
 
 import { code, reasonOf, retryAfterOf } from '../base/errors.js';
 import { endTime, hue, initials, webAddress } from '../format.js';
+import { directionOf } from '../language/direction.js';
 import { Clicks } from './clicks.js';
 import { h, icon, setText } from './dom.js';
 import { Links } from './links.js';
@@ -96,6 +97,7 @@ export class Ui extends EventTarget {
     this.signal = signal;
     this.clicks = new Clicks(frame, signal);
     frame.append(this.#announcements, this.#toast);
+    frame.addEventListener('input', followDirection, { capture: true, signal });
     this.#dark.addEventListener('change', () => this.setTheme(this.#theme), { signal });
     this.setTheme(this.#theme);
     const observer = new ResizeObserver(() => this.measure());
@@ -245,4 +247,10 @@ export class Ui extends EventTarget {
     }
     return el;
   };
+}
+
+/** Gives a field with `dir` the direction of what the user has typed. @param {Event} e */
+function followDirection({ target }) {
+  const isField = target instanceof HTMLInputElement || target instanceof HTMLTextAreaElement;
+  if (isField && target.dir) target.dir = directionOf(target.value);
 }

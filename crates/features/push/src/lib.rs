@@ -14,6 +14,7 @@ mod api;
 mod author;
 mod backlog;
 mod calls;
+mod direction;
 mod holders;
 mod interface;
 mod labels;

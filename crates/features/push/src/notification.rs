@@ -3,7 +3,7 @@
 //! The node that accepts a message extracts a [`Digest`] from it. The node that notifies a receiver turns the
 //! digest into a [`Notification`] for each device, and shortens that to fit the push service.
 
-use super::{Registration, labels::Labels, providers::base64};
+use super::{Registration, direction, labels::Labels, providers::base64};
 use hongyan_core::{
     log::{Item, ItemId},
     model::{
@@ -226,7 +226,8 @@ impl Digest {
         } else {
             let text = self.content_text(labels);
             // A group of two without a title has the name of the sender, which the text need not repeat.
-            if is_group && *names.group != *sender { format!("{sender}: {text}") } else { text }
+            let line = if is_group && *names.group != *sender { format!("{sender}: {text}") } else { text };
+            direction::marked(line, &self.text)
         };
         Texts { title: title.unwrap_or_default(), body }
     }

@@ -101,6 +101,10 @@ fn streams_and_captions_are_shown_like_texts() {
         ("RC:SightMsg", json!({"caption": "Rome"}), "ann: [Video] Rome"),
         ("RC:FileMsg", json!({"name": "a.pdf", "caption": "Sign it"}), "ann: [File] Sign it"),
         ("RC:FileMsg", json!({"name": "a.pdf", "caption": " "}), "ann: [File] a.pdf"),
+        // Most words decide the direction, without the sender's name and mentions.
+        ("RC:TxtMsg", json!({"content": "@bo شكرا"}), "\u{200f}ann: @bo شكرا"),
+        ("RC:TxtMsg", json!({"content": "Zoom لا يعمل"}), "\u{200f}ann: Zoom لا يعمل"),
+        ("RC:TxtMsg", json!({"content": "שלום means peace"}), "ann: שלום means peace"),
         // Sensitive words do not apply to it.
         ("RC:TxtMsg", json!({"content": "hi", "caption": "Rome"}), "ann: hi"),
     ] {
