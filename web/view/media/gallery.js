@@ -6,7 +6,7 @@ import { bytes, listTime } from '../../format.js';
 import { isHidden } from '../../model/blocked.js';
 import { typesIn } from '../../model/classes.js';
 import { describe } from '../../model/content.js';
-import { attachment } from '../composer/attachment-card.js';
+import { attachment } from './attachment-card.js';
 import { dialog } from '../dialogs.js';
 import { fill, h, icon } from '../dom.js';
 import { pictureSource } from '../media.js';

@@ -3,7 +3,7 @@
  */
 
 import { bytes, duration, isJumbo } from '../../format.js';
-import { attachment } from '../composer/attachment-card.js';
+import { attachment } from '../media/attachment-card.js';
 import { h, icon, morph } from '../dom.js';
 import { formatted, mentionValues } from '../formatted.js';
 import { voice } from '../media/voice.js';

@@ -3,7 +3,7 @@
  */
 
 import { outcomeText, recordOf, titleKey } from '../../model/calls.js';
-import { attachmentParts } from '../composer/attachment-card.js';
+import { attachmentParts } from '../media/attachment-card.js';
 import { h } from '../dom.js';
 
 /**

@@ -4,7 +4,7 @@
 
 import { duration } from '../../format.js';
 import { KIND } from '../../model/conversation.js';
-import { attachmentParts } from '../composer/attachment-card.js';
+import { attachmentParts } from '../media/attachment-card.js';
 import { h, icon } from '../dom.js';
 import { outLink } from '../links.js';
 import { pictureSource } from '../media.js';
