@@ -123,6 +123,9 @@ export function initials(name) {
 /** The user id, unless it is the same as the name except for capital letters. @param {{id: string, name: string}} person */
 export const distinctId = ({ id, name }) => (id.toLowerCase() === name.toLowerCase() ? '' : id);
 
+/** The name of a conversation in one line: its name, and what it is about. @param {{name: string, about?: string}} peer */
+export const fullName = ({ name, about }) => (about ? `${name} · ${about}` : name);
+
 /** The number of avatar colours in the style sheet. */
 export const HUES = 12;
 

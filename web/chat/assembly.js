@@ -50,7 +50,7 @@ import { leaveWhenSent } from './rooms.js';
  * The views that exist once the chat is shown.
  *
  * @typedef {object} Views
- * @property {import('../view/list.js').ListView} [list]
+ * @property {import('../view/list/index.js').ListView} [list]
  * @property {import('../view/thread.js').ThreadView} [thread]
  * @property {import('../view/composer.js').Composer} [composer]
  * @property {SettingsView} [settings]

@@ -6,7 +6,7 @@ import { distinctId } from '../format.js';
 import { parts } from '../parts.js';
 import { fill, setText } from '../view/dom.js';
 import { drawer } from '../view/draw.js';
-import { ListView } from '../view/list.js';
+import { ListView } from '../view/list/index.js';
 import { preloadNear } from '../view/preload.js';
 
 /**
@@ -46,7 +46,6 @@ export function listPane({ ui, store, views, navigation, actions, chat, search, 
   });
 
   return (changed) => {
-    if (changed.has('all')) list.reset();
     drawMe(store.people.person(store.people.me.id));
     if (!store.only && changed.has('list')) list.render();
   };

@@ -7,17 +7,16 @@
 
 import { parsePlain, plainText } from '../model/inline.js';
 import { parseMarkdown } from '../model/markdown.js';
-import { EVERYBODY, findMentions, mentionedUsers } from '../model/mentions.js';
-import { LANGUAGES } from '../texts/words.js';
+import { findMentions } from '../model/mentions.js';
 import { hasRightToLeft } from '../language/wording.js';
 import { h } from './dom.js';
 import { outLink } from './links.js';
 
-/** @typedef {import('./ui.js').Ui} Ui */
 /** @typedef {import('../model/inline.js').Part} Part */
 /** @typedef {(text: string) => import('./dom.js').Simple[]} DrawText */
+/** @typedef {import('./mentions.js').Mention} Mention */
 
-/** @typedef {{id: string, name: string, isMe: boolean}} Mention a name that is highlighted */
+export { mentionable, mentionValues } from './mentions.js';
 
 /**
  * @param {string} text
@@ -64,42 +63,6 @@ function hostOf(link) {
   const { host } = new URL(link.href ?? '');
   const shown = /^(?:https?:\/\/)?([^/?#]*)/iu.exec(plainText(link))?.[1].toLowerCase();
   return shown !== host && h('span', { class: 'link-host' }, ' (', h('bdi', {}, host), ')');
-}
-
-/**
- * The names that a text can have for these users.
- * @param {Ui} ui
- * @param {string[]} users
- * @param {import('../model/people.js').People} people
- */
-export function mentionable(ui, users, people) {
-  const everybody = [ui.t('mention.all'), ...Object.values(LANGUAGES).map(({ everyone }) => everyone)];
-  return users.flatMap((id) => (id === EVERYBODY ? everybody : people.publicNames(id)).map((name) => ({ id, name })));
-}
-
-/** @param {Ui} ui @param {string[]} users @param {import('../model/people.js').People} people @returns {Mention[]} */
-export function mentionValues(ui, users, people) {
-  if (!users.length) return [];
-  return mentionable(ui, users, people).map((one) => ({ ...one, isMe: [people.me.id, EVERYBODY].includes(one.id) }));
-}
-
-/**
- * The attribute `dir` for the line of a message. A mention at its beginning does not decide it, because a name can be
- * in another script.
- *
- * @param {Ui} ui
- * @param {import('../model/types.js').Message} message
- * @param {string} line
- * @param {import('../model/people.js').People} people
- */
-export function directionOf(ui, message, line, people) {
-  let start = 0;
-  for (const { from, to } of findMentions(line, mentionable(ui, mentionedUsers(message.content), people))) {
-    if (line.slice(start, from).trim() === '') start = to;
-  }
-  const letter = start > 0 && /\p{L}/u.exec(line.slice(start))?.[0];
-  if (!letter) return 'auto';
-  return hasRightToLeft(letter) ? 'rtl' : 'ltr';
 }
 
 /**

@@ -5,6 +5,7 @@
 import { KIND } from '../model/conversation.js';
 import { fill, h, setText } from './dom.js';
 import { drawSubject } from './thread/subject.js';
+import { typingText } from './typing.js';
 
 /** @typedef {import('./ui.js').Ui} Ui */
 /** @typedef {import('../model/store.js').Store} Store */
@@ -79,16 +80,6 @@ function statusText(ui, store, c) {
   if (people.isPair(c) || people.isUnavailable(c) || people.hasTitle(c.key)) return '';
   const group = people.isFormer(c) ? undefined : people.group(c.key);
   return group?.total ? totalText(ui, c.kind, group) : t('group');
-}
-
-/** Who is typing or recording; '': nobody. @param {Ui} ui @param {Store} store @param {Conversation} c */
-export function typingText({ t }, store, c) {
-  const { people, typing } = store;
-  if (!typing.has(c.key)) return '';
-  const key = typing.get(c.key) === 'voice' ? 'typing.voice' : 'typing';
-  if (people.partner(c)) return t(key);
-  const users = store.typists(c.key);
-  return users.length > 1 ? t('typing.many', { n: users.length }) : t(`${key}.who`, { name: people.name(users[0], c.key) });
 }
 
 /** The number of members. @param {Ui} ui @param {number} kind @param {import('../model/types.js').Group} group */

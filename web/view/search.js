@@ -2,18 +2,19 @@
  * The search for messages: its first results in the list of chats, and the dialog with all results and filters.
  */
 
-import { fullTime, listTime } from '../format.js';
+import { fullName, fullTime, listTime } from '../format.js';
 import { isHidden } from '../model/blocked.js';
 import { describe, preview, wordsOf } from '../model/content.js';
 import { hasMembers, keyOf, parseKey } from '../model/conversation.js';
 import { fold } from '../model/fold.js';
 import { dialog } from './dialogs.js';
 import { fill, h, icon, isComposing } from './dom.js';
+import { drawer } from './draw.js';
 import { audienceMark } from './preview.js';
-import { fullName } from './thread/subject.js';
 
 /** @typedef {import('../model/types.js').Message} Message */
 /** @typedef {import('../chat/assembly.js').Page} Page */
+/** @typedef {ReturnType<typeof hitValues>} Hit */
 /**
  * `key` names a conversation, and `from` a sender. `since` and `until` are values of date fields. '': not set.
  * @typedef {{text: string, key: string, from: string, since: string, until: string}} Filters
@@ -109,11 +110,15 @@ export class SearchView {
     this.page = page;
   }
 
-  /** The rows of the first results, for the list of chats. @param {string} text */
+  /** Finds the first results, for the list of chats. Returns a function that draws their rows. @param {string} text */
   async first(text) {
-    const { messages, indexing } = await findMessages(this.page, { text, limit: FIRST_RESULTS });
-    const rows = messages.map((m) => hitRow(this.page, m, text, () => this.page.openAt(m)));
-    return indexing ? [...rows, h('li', { class: 'list-more hint' }, this.ui.t('search.indexing'))] : rows;
+    const { ui, page } = this;
+    const { messages, indexing } = await findMessages(page, { text, limit: FIRST_RESULTS });
+    const draws = messages.map((m) => drawer(ui, (/** @type {Hit} */ hit) => hitRow(ui, hit, () => page.openAt(m))));
+    return () => {
+      const rows = messages.map((m, i) => draws[i](hitValues(page, m, text)));
+      return indexing ? [...rows, h('li', { class: 'list-more hint' }, ui.t('search.indexing'))] : rows;
+    };
   }
 
   /**
@@ -152,27 +157,32 @@ function searchedText({ ui, store }, m) {
   return fields.filter((text) => typeof text === 'string').join(' ') || preview(m, ui.t, store.people, ui.now());
 }
 
-/** @param {Page} page @param {Message} m @param {string} query @param {() => void} onclick */
-function hitRow(page, m, query, onclick) {
-  const { avatar, t, texts } = page.ui;
+/** @param {Page} page @param {Message} m @param {string} query */
+function hitValues(page, m, query) {
+  const { t, texts } = page.ui;
   const { people } = page.store;
   const peer = people.peer(m);
+  return {
+    key: `${m.id} ${keyOf(m.kind, m.target)}`,
+    peer,
+    time: listTime(m.time, Date.now(), texts.locale, { yesterday: t('yesterday') }),
+    fullTime: fullTime(m.time, texts.locale),
+    sender: m.from !== peer.id && t('list.from', { name: m.mine ? t('search.me') : people.name(m.from), text: '' }),
+    audience: audienceMark(page.ui, m),
+    parts: excerpt(searchedText(page, m), query),
+  };
+}
 
-  const time = h(
-    'time',
-    { class: 'chat-time', title: fullTime(m.time, texts.locale) },
-    listTime(m.time, Date.now(), texts.locale, { yesterday: t('yesterday') }),
-  );
-  const top = h('span', { class: 'chat-top' }, h('span', { class: 'chat-name' }, fullName(peer)), time);
-
-  const sender =
-    m.from !== peer.id && t('list.from', { name: m.mine ? t('search.me') : people.name(m.from), text: '' });
-  const parts = excerpt(searchedText(page, m), query).map(({ text, marked }) => (marked ? h('mark', {}, text) : text));
-  const bottom = h('span', { class: 'hit-text' }, sender, audienceMark(page.ui, m), h('bdi', {}, parts));
+/** @param {import('./ui.js').Ui} ui @param {Hit} hit @param {() => void} onclick */
+function hitRow({ avatar }, hit, onclick) {
+  const time = h('time', { class: 'chat-time', title: hit.fullTime }, hit.time);
+  const top = h('span', { class: 'chat-top' }, h('span', { class: 'chat-name' }, fullName(hit.peer)), time);
+  const parts = hit.parts.map(({ text, marked }) => (marked ? h('mark', {}, text) : text));
+  const bottom = h('span', { class: 'hit-text' }, hit.sender, hit.audience, h('bdi', {}, parts));
 
   const lines = h('span', { class: 'chat-text' }, top, bottom);
-  const button = h('button', { type: 'button', class: 'chat-open', tabindex: -1, onclick }, avatar(peer), lines);
-  return h('li', { class: 'hit', 'data-key': `${m.id} ${keyOf(m.kind, m.target)}` }, button);
+  const button = h('button', { type: 'button', class: 'chat-open', tabindex: -1, onclick }, avatar(hit.peer), lines);
+  return h('li', { class: 'hit', 'data-key': hit.key }, button);
 }
 
 /**
@@ -361,7 +371,7 @@ class SearchDialog {
       this.page.openAt(m);
     };
 
-    const rows = messages.map((m) => hitRow(this.page, m, text, () => jumpTo(m)));
+    const rows = messages.map((m) => hitRow(this.ui, hitValues(this.page, m, text), () => jumpTo(m)));
     if (before) {
       list.append(...rows);
       (rows[0] ?? list.lastElementChild)?.querySelector('button')?.focus();

@@ -6,11 +6,7 @@ import { webAddress } from '../../format.js';
 import { fill, h, icon } from '../dom.js';
 import { outLink } from '../links.js';
 
-/**
- * The name of a conversation in one line: its name, and what it is about.
- * @param {{name: string, about?: string}} peer
- */
-export const fullName = ({ name, about }) => (about ? `${name} · ${about}` : name);
+export { fullName } from '../../format.js';
 
 /**
  * @param {import('../ui.js').Ui} ui
