@@ -1,5 +1,17 @@
 /** The types of the SDK's events. docs/sdk-reference.md says when they are emitted. */
 
+/** The events that can change the messages, the unread count or the settings of a conversation. */
+export const CONVERSATION_EVENTS = /** @type {const} */ ([
+  'message',
+  'sent',
+  'read',
+  'recall',
+  'amended',
+  'gap',
+  'setting',
+  'group_changed',
+]);
+
 /** @typedef {import('./message.js').Message} Message */
 /** @typedef {import('./errors.js').HongyanError} HongyanError */
 /** @typedef {'idle' | 'connecting' | 'connected' | 'waiting' | 'closed'} State */

@@ -7,7 +7,7 @@ import { forwarded } from '../model/replies.js';
 import { fullName } from '../view/thread/subject.js';
 
 /**
- * @param {Pick<import('./assembly.js').Page, 'ui' | 'store' | 'chat'>} page
+ * @param {import('./assembly.js').Needs<'ui' | 'store' | 'chat'>} page
  * @param {import('../model/types.js').Item} item
  * @param {string[]} keys of the conversations
  */

@@ -4,6 +4,7 @@
 
 import { Banner } from '../view/banner.js';
 import { setText } from '../view/dom.js';
+import { drawer } from '../view/draw.js';
 
 /**
  * @param {import('./assembly.js').Needs<'ui' | 'store' | 'root' | 'connection'>} needs
@@ -14,22 +15,22 @@ export function frame({ ui, store, root, connection }) {
   const { people } = store;
   const banner = new Banner(ui, connection);
 
-  function drawSettings() {
+  const drawLayout = drawer(ui, (/** @type {{isSingle: boolean, lacks: string[]}} */ { isSingle, lacks }) => {
+    ui.applyTexts();
+    root.classList.toggle('single', isSingle);
+    for (const el of root.querySelectorAll('[data-feature]'))
+      el.toggleAttribute('hidden', lacks.includes(el.getAttribute('data-feature') ?? ''));
+    const hint = lacks.includes('new-chat') ? 'thread.none.select' : 'thread.none.text';
+    setText(byId('nothing-text', HTMLElement), isSingle ? '' : t(hint));
+  });
+
+  return () => {
     people.unnamed = t('group');
     people.former = t('group.former.name');
     people.unavailable = t('thread.unavailable.name');
     people.notes = t('notes');
-    ui.applyTexts();
-    root.classList.toggle('single', store.only !== '');
-    for (const el of root.querySelectorAll('[data-feature]'))
-      el.toggleAttribute('hidden', !ui.has(/** @type {any} */ (el.getAttribute('data-feature'))));
-    const hint = ui.has('new-chat') ? 'thread.none.text' : 'thread.none.select';
-    setText(byId('nothing-text', HTMLElement), store.only ? '' : t(hint));
+    drawLayout({ isSingle: store.only !== '', lacks: [...ui.disabled, ...ui.withheld] });
     banner.render();
-  }
-
-  return (changed) => {
-    if (changed.has('all')) drawSettings();
     root.classList.toggle('compact', ui.site.isCompact);
     people.face = { key: store.only, name: ui.site.title, portrait: ui.site.picture };
     if (!ui.isPage) return;

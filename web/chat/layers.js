@@ -5,7 +5,7 @@
 /**
  * The open layers, the topmost last.
  * @param {import('../view/ui.js').Ui} ui
- * @param {import('./assembly.js').Page | null} page null: there is no chat yet
+ * @param {import('./assembly.js').Needs<'store' | 'root' | 'navigation'> | null} page null: there is no chat yet
  * @returns {{close(): unknown}[]}
  */
 export function layersOf(ui, page) {

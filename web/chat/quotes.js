@@ -7,7 +7,7 @@ import { smallestUlid, ulidTime } from '../../sdk/js/host/values.js';
 import { keyOf, parseKey } from '../model/conversation.js';
 import { isGone, withoutQuote } from '../model/replies.js';
 
-/** @param {import('./assembly.js').Page} page */
+/** @param {import('./assembly.js').Needs<'client' | 'store' | 'ui' | 'memory' | 'views'>} page */
 export function withdrawQuotes(page) {
   const { client, store, ui } = page;
 

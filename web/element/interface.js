@@ -41,9 +41,7 @@ import { warn } from './warn.js';
  * @property {() => boolean} hearsPerson whether the page is known to listen to the event `person`
  * @property {(e: unknown) => void} pushFailed
  * @property {() => void} navigated `canGoBack` may have changed
- * @property {Pick<import('../chat/host.js').Host, 'connected' | 'user' | 'prefetch' | 'keeping' | 'visibility'
- *   | 'isVisible' | 'reveal' | 'drawn' | 'renew' | 'renewToken' | 'roomEnded'
- *   | 'roomAdmits' | 'joinPage' | 'callChanged' | 'canRing'>} host
+ * @property {Omit<import('../chat/host.js').Host, 'supply' | 'notifying' | 'logo'>} host
  */
 
 /** @type {string} */
@@ -314,12 +312,12 @@ export class Interface {
     if (!page.store.only && key !== page.store.open) page.navigation.open(key, 'none');
   }
 
-  /** The chat is closed, or a notice has replaced it. It must neither record nor play unseen. A call goes on. */
+  /** The chat is closed, or a notice has replaced it. It must neither record nor play unseen. Live streams go on. */
   hide() {
     this.ui.closeMenu?.();
     this.page.views.composer?.discardRecording();
     player(this.ui).stop();
-    for (const video of this.ui.frame.querySelectorAll('video')) if (!video.closest('.call')) video.pause();
+    for (const video of this.ui.frame.querySelectorAll('video')) if (!video.srcObject) video.pause();
   }
 
   /** Focuses the text field, or else the frame. On a phone, the text field would bring up the keyboard. */

@@ -7,43 +7,17 @@
  * answers during the catch-up, so an entry can be older or newer than an answer, whichever arrives first.
  */
 
-import { withoutOptions } from '../../sdk/js/host/link.js';
-import { HISTORY_PAGE, KIND, LIST_PAGE, parseKey } from '../model/conversation.js';
+import { CONVERSATION_EVENTS, withoutOptions } from '../../sdk/js/host/link.js';
+import { firstRequests } from '../model/requests.js';
 
 /** @typedef {{type: string, detail: {kind: number, target: string, id: string, what?: string}}} MissedEvent */
 
-/** The events that change a conversation. */
-const EVENTS = /** @type {const} */ ([
-  'message',
-  'sent',
-  'receipt',
-  'read',
-  'recall',
-  'amended',
-  'gap',
-  'setting',
-  'group_changed',
-]);
+/** An entry of the list also says what the other user has read. */
+const EVENTS = /** @type {const} */ ([...CONVERSATION_EVENTS, 'receipt']);
 /** More missed events end all answers. */
 const MAX_MISSED = 100;
 /** No event announces blocks or the expiry of messages. So the answers end this long after `welcome`, ms. */
 const MAX_AGE = 60_000;
-
-/**
- * The frames with which service/chat.js begins.
- * @param {string} only the key of the only conversation; '': the chat shows the list
- */
-function firstRequests(only) {
-  if (!only) return [{ t: 'blocks' }, { t: 'conversations', limit: LIST_PAGE, preview: true }];
-
-  const { kind, target } = parseKey(only);
-  if (kind === KIND.room) return []; // joining is no read, and returns the messages
-  return [
-    { t: 'blocks' },
-    { t: 'conversation', kind, target, preview: true },
-    { t: 'history', kind, target, limit: HISTORY_PAGE },
-  ];
-}
 
 /** A text that is the same for equal requests. @param {any} frame */
 function idOf(frame) {

@@ -5,8 +5,6 @@
 /** Kinds of conversations (`docs/protocol.md`). */
 export const KIND = /** @type {const} */ ({ private: 1, discussion: 2, group: 3, room: 4, system: 6 });
 
-/** Conversations in a request for the list. */
-export const LIST_PAGE = 200;
 /** Messages in an ordinary request for the history. */
 export const HISTORY_PAGE = 30;
 

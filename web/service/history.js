@@ -8,12 +8,11 @@ import { isId } from '../format.js';
 import { isShown } from '../model/content.js';
 import { HISTORY_PAGE, keyOf, KIND, parseKey } from '../model/conversation.js';
 import { correctionsOf, versionsOf } from '../model/corrections.js';
+import { MAX_PAGE, newest } from '../model/requests.js';
 import { hasAllUnread, oldestId } from '../model/thread.js';
 
 /** @typedef {import('../model/types.js').Message} Message */
 
-/** The most messages that the server returns at once. */
-const MAX_PAGE = 100;
 /** A conversation opens with at most this many messages, even if its first unread one is older. */
 const MAX_OPENED = 3000;
 const MESSAGE_ID = /^[0-7][0-9A-HJKMNP-TV-Z]{25}$/;
@@ -156,7 +155,7 @@ export class History {
     const turn = (this.#loads.get(key) ?? 0) + 1;
     this.#loads.set(key, turn);
     const t = this.store.thread(key);
-    const limit = held ? MAX_PAGE : Math.min(MAX_PAGE, Math.max(HISTORY_PAGE, c.unread + 5));
+    const limit = held ? MAX_PAGE : newest(c.unread).limit;
     try {
       for (let before, loaded = 0; ;) {
         this.store.setLoading(key, 'busy');

@@ -7,7 +7,8 @@
  */
 
 import { code } from '../base/errors.js';
-import { keyOf, KIND, LIST_PAGE, parseKey } from '../model/conversation.js';
+import { keyOf, KIND, parseKey } from '../model/conversation.js';
+import { ENTRY, LIST } from '../model/requests.js';
 
 /** So many conversations are loaded until the user asks for more. */
 const STEP = 1000;
@@ -103,7 +104,7 @@ export class List {
 
     let loaded = 0;
     do {
-      const request = this.client.conversations({ limit: LIST_PAGE, before, preview: true });
+      const request = this.client.conversations({ ...LIST, before });
       const { conversations, more, next } = await orEmpty(request, { conversations: [], more: false });
       for (const entry of conversations) {
         const key = keyOf(entry.kind, entry.target);
@@ -136,7 +137,7 @@ export class List {
     const { kind, target } = parseKey(key);
     if (kind === KIND.room) return;
     const stamp = stampOf(this.store.conversations.get(key));
-    this.#take(key, await orEmpty(this.client.conversation(kind, target, { preview: true }), null), stamp);
+    this.#take(key, await orEmpty(this.client.conversation(kind, target, ENTRY), null), stamp);
     this.isLoaded = true;
   }
 

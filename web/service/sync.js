@@ -48,7 +48,7 @@ export class Sync {
   #isLoaded = false;
 
   /**
-   * @param {Pick<import('../chat/assembly.js').Page, 'client' | 'store' | 'chat' | 'names' | 'groups' | 'rooms'
+   * @param {import('../chat/assembly.js').Needs<'client' | 'store' | 'chat' | 'names' | 'groups' | 'rooms'
    *   | 'profile'>} services
    * @param {object} screen
    * @param {() => boolean} screen.showsChat whether the user sees any part of the chat

@@ -2,6 +2,7 @@
 
 import { Link as BareLink } from '../link.js';
 
+export { CONVERSATION_EVENTS } from '../events.js';
 export { nodeUrl } from '../link.js';
 export { withoutOptions } from '../outgoing.js';
 export { Retry } from '../retry.js';

@@ -3,6 +3,7 @@
  * The changes are events of the *engine*, the client of hongyan.js.
  */
 
+import { CONVERSATION_EVENTS } from '../events.js';
 import { call, listeners } from './callbacks.js';
 import { connection } from './connection.js';
 import { listConversations } from './conversation-list.js';
@@ -49,7 +50,7 @@ async function reloadList() {
   if (isOutdated) listChanged();
 }
 
-for (const name of ['message', 'sent', 'read', 'recall', 'amended', 'setting', 'live']) {
+for (const name of [...CONVERSATION_EVENTS, 'live']) {
   connection.on(name, ({ kind, status, stored }) => {
     if (kind !== ConversationType.CHATROOM && !status && stored !== false) listChanged();
   });

@@ -15,7 +15,7 @@ export class Registration {
   #page;
   #failed;
 
-  /** @param {import('../../chat/assembly.js').Page} page @param {(e: unknown) => void} failed */
+  /** @param {import('../../chat/assembly.js').Needs<'sdk' | 'ui' | 'alerts'>} page @param {(e: unknown) => void} failed */
   constructor(page, failed) {
     this.#page = page;
     this.#failed = failed;

@@ -105,7 +105,7 @@ export function showPins(contacts, key) {
   const unseen = () => people.group(key)?.unseenPins ?? [];
   const jump = (/** @type {string} */ id) => {
     ui.closeAll();
-    page.show(id, t('search.gone'));
+    page.navigation.show(id, t('search.gone'));
   };
 
   /** @param {Parameters<Contacts['pin']>[0]} message @param {string} text */
