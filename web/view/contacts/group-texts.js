@@ -13,7 +13,7 @@ import { markedPreview } from '../preview.js';
 import { editText, refill, whileOpen } from './controls.js';
 
 /** @typedef {import('../../chat/contacts.js').Contacts} Contacts */
-/** @typedef {import('../../../sdk/js/api/hosted.js').HostedGroup} HostedGroup */
+/** @typedef {import('../../../sdk/js/host/types.js').HostedGroup} HostedGroup */
 
 const ANNOUNCEMENT_LENGTH = 1024;
 
