@@ -17,7 +17,6 @@ export class Banner {
     this.connection = connection;
     this.#element = ui.byId('banner', HTMLElement);
     ui.signal.addEventListener('abort', () => clearInterval(this.#ticker));
-    connection.addEventListener('change', () => this.render());
   }
 
   render() {
