@@ -160,7 +160,7 @@ export class Shell {
     this.#button.setAttribute('aria-expanded', String(isFloating && isExpanded));
     this.#button.setAttribute('aria-label', isFullScreen ? texts.t('shell.close') : name);
     this.#path.setAttribute('d', isExpanded ? CLOSE : closedPath);
-    Object.assign(this.#count, { hidden: !unread || isExpanded, textContent: countText(unread) });
+    Object.assign(this.#count, { hidden: !unread || isExpanded, textContent: texts.t.number(countText(unread)) });
   }
 
   /** The back button closes a chat that covers the page, as it closes a built-in dialog. @param {View} view */

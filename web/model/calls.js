@@ -26,7 +26,7 @@ export const titleKey = ({ isVideo }) => (isVideo ? 'call.video' : 'call.voice')
  * @param {import('./notices.js').Translate} t
  */
 export function outcomeText({ outcome, seconds }, t) {
-  return outcome === 'crossed' ? '' : t(`call.${outcome}`, { time: duration(seconds) });
+  return outcome === 'crossed' ? '' : t(`call.${outcome}`, { time: t.number(duration(seconds)) });
 }
 
 /**

@@ -21,8 +21,7 @@ import {
   text,
   unwrapped,
 } from './fields.js';
-import { plainText } from './inline.js';
-import { parseMarkdown } from './markdown.js';
+import { plainForm } from './markdown.js';
 import { mentionedUsers } from './mentions.js';
 import { discussionNotice, groupNotice, noticeText, plainNotice } from './notices.js';
 
@@ -76,8 +75,13 @@ const row = (columns) => columns;
 /** @param {string} value */
 export const oneLine = (value) => beginning(value, 200).replace(/\s+/gu, ' ').trim();
 
-/** A text without the marks of its formatting. @param {string} value @param {{markdown?: boolean}} what */
-export const wordsOf = (value, { markdown }) => (markdown ? parseMarkdown(value, true).map(plainText).join('') : value);
+/**
+ * A text without the marks of its formatting.
+ * @param {string} value
+ * @param {{markdown?: boolean}} what
+ * @param {boolean} [isPart] the text goes on
+ */
+export const wordsOf = (value, { markdown }, isPart) => (markdown ? plainForm(value, isPart) : value);
 
 const textFields = { content: text, mentionedInfo, format: optional };
 const textMessage = record(textFields);
@@ -107,8 +111,11 @@ const showText = (fields, m) => words(fields, m.streamed === true || m.unfinishe
 /** JSON in `data` is for the application. @param {ReturnType<typeof readNotice>} c @param {Message} m */
 const showOwnNotice = (c, m) => plainNotice(m, c.message || (embeddedObject(c.data) ? '' : c.data));
 
-/** @param {Words} what */
-const textLine = (what) => oneLine(wordsOf(beginning(what.text, 400), what));
+/** @param {Words} what @param {{message: Message}} context */
+function textLine(what, { message }) {
+  const start = beginning(what.text, 400);
+  return oneLine(wordsOf(start, what, start !== what.text || message.unfinished));
+}
 
 /** @param {Extract<Shown, {as: 'voice'}>} what @param {LineContext} context */
 const voiceLine = (what, { t }) => t('preview.voice', { n: Math.max(1, Math.round(what.seconds)) });

@@ -79,8 +79,7 @@ const bareLink = ({ text, href }) => (href ? { tag: 'a', href, bare: true, child
 /** The text without its formatting. @param {Part} part @returns {string} */
 export function plainText(part) {
   if (typeof part === 'string') return part;
-  const isInline = ['code', 'em', 'strong', 'del', 'a'].includes(part.tag);
-  return part.children.map(plainText).join('') + (isInline ? '' : ' ');
+  return part.tag === 'br' ? '\n' : part.children.map(plainText).join('');
 }
 
 /** Links cannot contain links. @param {Part} part @returns {Part} */

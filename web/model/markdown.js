@@ -7,7 +7,7 @@
  * A text is *growing* while it is streamed. Its last block may then be incomplete, and is read as if it were complete.
  */
 
-import { parseInline } from './inline.js';
+import { parseInline, plainText } from './inline.js';
 
 /** @typedef {import('./inline.js').Part} Part */
 
@@ -123,10 +123,8 @@ function wordsIn(part) {
       return part.children.map(wordsIn).join('\n');
     case 'tr':
       return part.children.map(wordsIn).filter(Boolean).join(' ');
-    case 'br':
-      return '\n';
     default:
-      return part.children.map(wordsIn).join('');
+      return plainText(part);
   }
 }
 

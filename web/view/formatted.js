@@ -5,6 +5,7 @@
  * or https address.
  */
 
+import { directionOf } from '../language/direction.js';
 import { parsePlain, plainText } from '../model/inline.js';
 import { parseMarkdown } from '../model/markdown.js';
 import { findMentions } from '../model/mentions.js';
@@ -13,7 +14,6 @@ import { h } from './dom.js';
 import { outLink } from './links.js';
 
 /** @typedef {import('../model/inline.js').Part} Part */
-/** @typedef {(text: string) => import('./dom.js').Simple[]} DrawText */
 /** @typedef {import('./mentions.js').Mention} Mention */
 
 export { mentionable, mentionValues } from './mentions.js';
@@ -24,27 +24,27 @@ export { mentionable, mentionValues } from './mentions.js';
  */
 export function formatted(text, { markdown, growing, mentions = [] } = {}) {
   const parts = markdown ? parseMarkdown(text, growing) : parsePlain(text);
-  const drawText = withMentions(mentions);
   const classes = ['text', markdown && 'markdown', hasRightToLeft(text) && 'bidi'];
   return h(
     'div',
-    { class: classes.filter(Boolean).join(' '), dir: 'auto' },
-    parts.flatMap((part) => draw(part, drawText)),
+    { class: classes.filter(Boolean).join(' '), dir: directionOf(text, findMentions(text, mentions)) },
+    parts.flatMap((part) => draw(part, mentions)),
   );
 }
 
-/** @param {Part} part @param {DrawText} drawText @returns {import('./dom.js').Simple[]} */
-function draw(part, drawText) {
-  if (typeof part === 'string') return drawText(part);
+/** @param {Part} part @param {Mention[]} mentions @returns {import('./dom.js').Simple[]} */
+function draw(part, mentions) {
+  if (typeof part === 'string') return withMentions(part, mentions);
   const { tag, href = '', start, value, align, level } = part;
   const isLiteral = tag === 'code' || tag === 'pre' || tag === 'a';
-  const children = part.children.flatMap((child) => draw(child, isLiteral ? (text) => [text] : drawText));
+  const children = part.children.flatMap((child) => draw(child, isLiteral ? [] : mentions));
+  const dir = ['p', 'heading', 'th', 'td'].includes(tag) && ownDirection(plainText(part), mentions);
   switch (tag) {
     case 'a':
       return [outLink(href, {}, children), hostOf(part)];
     // The headings of a message are not those of the page.
     case 'heading':
-      return [h('p', { class: `heading heading-${level}` }, h('strong', {}, children))];
+      return [h('p', { class: `heading heading-${level}`, dir }, h('strong', {}, children))];
     // What scrolls takes the focus, so that it can be scrolled with the keyboard.
     case 'pre':
       return [h('pre', { tabindex: 0, dir: 'ltr' }, h('code', {}, children))];
@@ -52,10 +52,16 @@ function draw(part, drawText) {
       return [h('div', { class: 'table', tabindex: 0 }, h('table', {}, children))];
     case 'th':
     case 'td':
-      return [h(children.length ? tag : 'td', { class: `align-${align ?? 'start'}` }, children)];
+      return [h(children.length ? tag : 'td', { class: `align-${align ?? 'start'}`, dir }, children)];
     default:
-      return [h(tag, { start, value }, children)];
+      return [h(tag, { start, value, dir }, children)];
   }
+}
+
+/** The attribute `dir` of a block, unless its first letter has that direction. @param {string} text @param {Mention[]} mentions */
+function ownDirection(text, mentions) {
+  const direction = directionOf(text, findMentions(text, mentions));
+  return direction !== 'auto' && direction;
 }
 
 /** The host to which a link leads, unless its text begins with exactly that. @param {Exclude<Part, string>} link */
@@ -65,24 +71,18 @@ function hostOf(link) {
   return shown !== host && h('span', { class: 'link-host' }, ' (', h('bdi', {}, host), ')');
 }
 
-/**
- * Returns a function that highlights the mentions in a text.
- * @param {Mention[]} named
- * @returns {DrawText}
- */
-function withMentions(named) {
-  return (text) => {
-    /** @type {(Node | string)[]} */
-    const parts = [];
-    let end = 0;
-    for (const { from, to, id } of findMentions(text, named)) {
-      const mine = named.some((one) => one.id === id && one.isMe);
-      parts.push(
-        text.slice(end, from),
-        h('span', { class: mine ? 'mention mention-me' : 'mention' }, text.slice(from, to)),
-      );
-      end = to;
-    }
-    return [...parts, text.slice(end)];
-  };
+/** Highlights the mentions in a text. @param {string} text @param {Mention[]} named */
+function withMentions(text, named) {
+  /** @type {(Node | string)[]} */
+  const parts = [];
+  let end = 0;
+  for (const { from, to, id } of findMentions(text, named)) {
+    const isMe = named.some((one) => one.id === id && one.isMe);
+    parts.push(
+      text.slice(end, from),
+      h('span', { class: isMe ? 'mention mention-me' : 'mention' }, text.slice(from, to)),
+    );
+    end = to;
+  }
+  return [...parts, text.slice(end)];
 }

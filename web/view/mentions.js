@@ -2,7 +2,6 @@
  * The names in a text that are mentions.
  */
 
-import { hasRightToLeft } from '../language/wording.js';
 import { EVERYBODY, findMentions, mentionedUsers } from '../model/mentions.js';
 import { LANGUAGES } from '../texts/words.js';
 
@@ -27,20 +26,13 @@ export function mentionValues(ui, users, people) {
 }
 
 /**
- * The attribute `dir` for the line of a message. A mention at its beginning does not decide it, because a name can be
- * in another script.
+ * The mentions in the line of a message.
  *
  * @param {Ui} ui
  * @param {import('../model/types.js').Message} message
  * @param {string} line
  * @param {import('../model/people.js').People} people
  */
-export function directionOf(ui, message, line, people) {
-  let start = 0;
-  for (const { from, to } of findMentions(line, mentionable(ui, mentionedUsers(message.content), people))) {
-    if (line.slice(start, from).trim() === '') start = to;
-  }
-  const letter = start > 0 && /\p{L}/u.exec(line.slice(start))?.[0];
-  if (!letter) return 'auto';
-  return hasRightToLeft(letter) ? 'rtl' : 'ltr';
+export function mentionsIn(ui, message, line, people) {
+  return findMentions(line, mentionable(ui, mentionedUsers(message.content), people));
 }

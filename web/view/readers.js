@@ -30,5 +30,5 @@ export function showReaders(ui, people, { users, total }, others) {
 
 /** @param {Ui} ui @param {People} people @param {{emoji: string, users: string[]}[]} reactions */
 export function showReactors(ui, people, reactions) {
-  dialog(ui, 'info-dialog reactors', ui.t('reactions.title'), ...reactions.map(({ emoji, users }) => section(ui, people, `${emoji} ${users.length}`, users)));
+  dialog(ui, 'info-dialog reactors', ui.t('reactions.title'), ...reactions.map(({ emoji, users }) => section(ui, people, `${emoji} ${ui.t.number(users.length)}`, users)));
 }

@@ -3,6 +3,7 @@
  */
 
 import { fullName, fullTime, listTime } from '../format.js';
+import { directionOf } from '../language/direction.js';
 import { isHidden } from '../model/blocked.js';
 import { describe, preview, wordsOf } from '../model/content.js';
 import { hasMembers, keyOf, parseKey } from '../model/conversation.js';
@@ -178,7 +179,8 @@ function hitRow({ avatar }, hit, onclick) {
   const time = h('time', { class: 'chat-time', title: hit.fullTime }, hit.time);
   const top = h('span', { class: 'chat-top' }, h('span', { class: 'chat-name' }, fullName(hit.peer)), time);
   const parts = hit.parts.map(({ text, marked }) => (marked ? h('mark', {}, text) : text));
-  const bottom = h('span', { class: 'hit-text' }, hit.sender, hit.audience, h('bdi', {}, parts));
+  const dir = directionOf(hit.parts.map(({ text }) => text).join(''));
+  const bottom = h('span', { class: 'hit-text' }, hit.sender, hit.audience, h('bdi', { dir }, parts));
 
   const lines = h('span', { class: 'chat-text' }, top, bottom);
   const button = h('button', { type: 'button', class: 'chat-open', tabindex: -1, onclick }, avatar(hit.peer), lines);

@@ -177,6 +177,6 @@ export class Panel {
 
   #drawTime() {
     const { connectedAt } = this.#call;
-    setText(this.#time, connectedAt ? duration(Math.floor((Date.now() - connectedAt) / 1000)) : '');
+    setText(this.#time, connectedAt ? this.#ui.t.number(duration(Math.floor((Date.now() - connectedAt) / 1000))) : '');
   }
 }

@@ -2,6 +2,7 @@
  * The rows, fields and forms that the dialogs about contacts and groups share.
  */
 
+import { directionOf } from '../../language/direction.js';
 import { code, reasonOf } from '../../base/errors.js';
 import { distinctId } from '../../format.js';
 import { dialog } from '../dialogs.js';
@@ -135,7 +136,7 @@ export function row(label, value, onclick) {
   const content = [
     h('span', { class: 'row-label' }, label),
     ' ',
-    h('span', { class: 'row-value', dir: 'auto' }, value),
+    h('span', { class: 'row-value', dir: directionOf(value) }, value),
   ];
   return onclick
     ? h('button', { type: 'button', class: 'row', 'data-focus': label, onclick }, content, icon('next'))

@@ -159,7 +159,7 @@ class GroupPanel {
         { class: 'people', 'aria-label': t('group.members') },
         this.#members.map((member) => h('li', {}, memberRow(contacts, member, choose))),
       ),
-      total > this.#members.length && rows(row(t('members.all'), String(total), listAll)),
+      total > this.#members.length && rows(row(t('members.all'), t.number(total), listAll)),
     );
   }
 
@@ -227,7 +227,7 @@ class GroupPanel {
       isOwner &&
       rows(
         row(t('permissions'), '', () => editPermissions(contacts, group)),
-        row(t('managers'), managers.length ? String(managers.length) : '', () => editManagers(contacts, group)),
+        row(t('managers'), managers.length ? t.number(managers.length) : '', () => editManagers(contacts, group)),
         group.total > 1 && row(t('transfer'), '', () => chooseOwner(contacts, group)),
       );
     const leaving = rows(

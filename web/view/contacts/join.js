@@ -3,6 +3,7 @@
  */
 
 import { fullTime } from '../../format.js';
+import { directionOf } from '../../language/direction.js';
 import { keyOf, KIND } from '../../model/conversation.js';
 import { findJoinLink, joinAddress } from '../../model/join-link.js';
 import { copyText } from '../clipboard.js';
@@ -121,7 +122,7 @@ export async function showPreview(contacts, { target, code: secret }, invitation
     ui.avatar({ id: target, name, portrait, symbol: 'people' }, { size: 'large' }),
     h('div', { class: 'info-name' }, h('h3', { dir: 'auto' }, name || t('group'))),
     h('p', { class: 'hint' }, t('group.total', { n: total })),
-    introduction && h('p', { class: 'introduction', dir: 'auto' }, introduction),
+    introduction && h('p', { class: 'introduction', dir: directionOf(introduction) }, introduction),
   );
 
   if (invitation) return offerInvitation(contacts, target, invitation, head);

@@ -3,6 +3,7 @@
  */
 
 import { listTime } from '../../format.js';
+import { directionOf } from '../../language/direction.js';
 import { KIND } from '../../model/conversation.js';
 import { dialog } from '../dialogs.js';
 import { h } from '../dom.js';
@@ -72,7 +73,7 @@ function requestRow(contacts, request) {
     { class: 'person-text' },
     h('span', { class: 'person-name' }, person.name),
     h('span', { class: 'request-about' }, about, ' · ', time),
-    text && h('span', { class: 'request-text', dir: 'auto' }, text),
+    text && h('span', { class: 'request-text', dir: directionOf(text) }, text),
   );
 
   const isInvited = kind === 'invitation' && request.user === people.me.id && state === 'consent' && answerable;

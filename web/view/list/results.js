@@ -3,6 +3,7 @@
  */
 
 import { distinctId, fullName } from '../../format.js';
+import { directionOf } from '../../language/direction.js';
 import { KIND, parseKey } from '../../model/conversation.js';
 import { fold } from '../../model/fold.js';
 import { matching } from '../../model/mentions.js';
@@ -130,7 +131,7 @@ export class Results {
     const { ui, actions } = this;
     const { id, name } = face;
     const onclick = () => (isUser ? actions.write(id) : actions.start(key));
-    const second = h('span', { class: 'chat-line' }, h('bdi', {}, line));
+    const second = h('span', { class: 'chat-line' }, h('bdi', { dir: directionOf(line) }, line));
     const words = h('span', { class: 'chat-text' }, h('span', { class: 'chat-name' }, name), second);
     const props = { type: 'button', class: 'chat-open', part: 'list-item', tabindex: -1, onclick };
     const card =

@@ -3,12 +3,13 @@
  */
 
 import { fullName, fullTime, listTime } from '../../format.js';
+import { directionOf } from '../../language/direction.js';
 import { isNotice } from '../../model/content.js';
 import { countText, KIND, progress } from '../../model/conversation.js';
 import { MAX_UNREAD } from '../../model/store.js';
 import { fill, h, icon, iconButton } from '../dom.js';
 import { drawer } from '../draw.js';
-import { directionOf } from '../mentions.js';
+import { mentionsIn } from '../mentions.js';
 import { pressed } from '../menu.js';
 import { markedPreview } from '../preview.js';
 import { progressIcon } from '../progress.js';
@@ -52,7 +53,7 @@ export function rowValues(ui, store, c) {
     draft: isOpen ? '' : c.draft.trim().slice(0, DRAFT_LENGTH),
     sender: hasSender ? t('list.from', { name: people.name(written.from, c.key), text: '' }) : '',
     text,
-    direction: message ? directionOf(ui, message, text, people) : 'auto',
+    direction: directionOf(text, message ? mentionsIn(ui, message, text, people) : []),
     progress: failed ? /** @type {const} */ ('failed') : ownProgress,
     time: time ? listTime(time, Date.now(), texts.locale, { yesterday: t('yesterday') }) : '',
     fullTime: time ? fullTime(time, texts.locale) : '',
@@ -124,7 +125,12 @@ function line(ui, { typing, draft, progress, sender, direction, text }) {
   const before = draft
     ? h('span', { class: 'draft' }, `${ui.t('list.draft')} `)
     : [progress && progressIcon(ui, progress), sender && h('span', { class: 'chat-sender' }, sender)];
-  return h('span', { class: 'chat-line' }, before, h('bdi', { dir: draft ? 'auto' : direction }, draft || text));
+  return h(
+    'span',
+    { class: 'chat-line' },
+    before,
+    h('bdi', { dir: draft ? directionOf(draft) : direction }, draft || text),
+  );
 }
 
 /** @param {Ui} ui @param {Values} values */
@@ -132,7 +138,7 @@ function badges({ t }, { isMentioned, isMarked, isMuted, unread, hasMoreUnread }
   const mention = t('list.mention');
   const marked = t('list.marked');
   const count = [
-    unspoken(hasMoreUnread ? `${unread}+` : countText(unread)),
+    unspoken(t.number(hasMoreUnread ? `${unread}+` : countText(unread))),
     spoken(t('unread', { n: countText(unread) })),
   ];
   return [

@@ -2,6 +2,7 @@
  * Shows the photos and videos of a conversation in full size, with zoom, previous and next, and saving.
  */
 
+import { directionOf } from '../../language/direction.js';
 import { Dialog } from '../dialogs.js';
 import { forward } from '../direction.js';
 import { fill, h, icon, iconButton } from '../dom.js';
@@ -97,8 +98,8 @@ export class Viewer {
     if (what.isRecalled) this.#showGone();
     else fill(this.#stage, what.as === 'video' ? this.#video(what.url, thumbnail) : this.#photo(what.url, thumbnail));
     if (what.caption && !what.isRecalled)
-      this.#stage.append(h('p', { class: 'viewer-caption', dir: 'auto' }, what.caption));
-    fill(this.#count, this.list.length > 1 && `${this.index + 1} / ${this.list.length}`);
+      this.#stage.append(h('p', { class: 'viewer-caption', dir: directionOf(what.caption) }, what.caption));
+    fill(this.#count, this.list.length > 1 && this.ui.t.number(`${this.index + 1} / ${this.list.length}`));
 
     Object.assign(this.#save, {
       href: what.url ? links.downloadUrl(what.url, 'name' in what ? what.name : '') : thumbnail,

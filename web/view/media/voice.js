@@ -64,7 +64,7 @@ function path(levels) {
 export function voice(ui, what, key) {
   const { t } = ui;
   if (!canPlay(what)) {
-    const text = h('span', {}, h('strong', {}, duration(what.seconds)), ' ', t('voice.broken'));
+    const text = h('span', {}, h('strong', {}, t.number(duration(what.seconds))), ' ', t('voice.broken'));
     return { kind: 'broken', body: h('div', { class: 'broken' }, icon('mic'), text) };
   }
 
@@ -105,7 +105,7 @@ export function voice(ui, what, key) {
     allBars.setAttribute('d', path(levels));
     playedBars.setAttribute('d', path(levels.slice(0, Math.round((position / total) * BARS))));
     seek.valueAsNumber = position;
-    setText(time, duration(position || total));
+    setText(time, t.number(duration(position || total)));
     setText(note, audio.failed.has(key) ? t(`voice.${audio.failed.get(key)}`) : '');
   };
 

@@ -7,6 +7,7 @@ import { attachment } from '../media/attachment-card.js';
 import { h, icon, morph } from '../dom.js';
 import { formatted, mentionValues } from '../formatted.js';
 import { voice } from '../media/voice.js';
+import { directionOf } from '../../language/direction.js';
 import { card, image, place, video } from './pictures.js';
 
 /**
@@ -129,6 +130,7 @@ function text(jumbo, { ui }) {
     const wanted = formatted(isCut ? start : start + rest, { ...values, growing: growing || isCut });
     if (isCut) wanted.append(h('button', { type: 'button', class: 'link', onclick: unfold }, `… ${ui.t('more')}`));
     body.className = wanted.className;
+    body.dir = wanted.dir;
     morph(body, wanted);
   }
 
@@ -146,13 +148,14 @@ function file({ name, size, url }, { ui }) {
 /** @param {Shown<'bundle'>} what @param {RowContext} context */
 function bundle({ lines }, { ui }) {
   const title = h('strong', { class: 'card-title' }, ui.t('bundle.title'));
-  const paragraphs = lines.map((line) => h('p', { class: 'card-text' }, line));
+  const paragraphs = lines.map((line) => h('p', { class: 'card-text', dir: directionOf(line) }, line));
   return { kind: 'card', body: h('div', { class: 'card' }, title, paragraphs) };
 }
 
 /** @param {Bubble} row @param {Scene} scene */
 function uploadValues({ item, what }, { ui }) {
-  if (what.as === 'voice') return { symbol: 'mic', title: ui.t('voice.title'), fact: duration(what.seconds) };
+  if (what.as === 'voice')
+    return { symbol: 'mic', title: ui.t('voice.title'), fact: ui.t.number(duration(what.seconds)) };
 
   const fact = bytes(item.upload?.total ?? 0, ui.texts.locale);
   if (what.as === 'file') return { symbol: 'file', title: what.name, fact };

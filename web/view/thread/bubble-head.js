@@ -2,6 +2,7 @@
  * What precedes the body of a bubble: the audience, the first author and the quote.
  */
 
+import { directionOf } from '../../language/direction.js';
 import { describe, quoted } from '../../model/content.js';
 import { keyOf } from '../../model/conversation.js';
 import { shownQuote } from '../../model/replies.js';
@@ -71,7 +72,11 @@ function drawQuote({ id, name, mark, words, thumbnail, copiedFile }, { ui, actio
   if (copiedFile) ui.links.check(copiedFile);
 
   const warning = mark && [' ', h('small', { title: ui.t('quote.unverified.why') }, mark)];
-  const inner = [quotePicture(thumbnail), name && h('cite', {}, name, warning), h('span', {}, words)];
+  const inner = [
+    quotePicture(thumbnail),
+    name && h('cite', {}, name, warning),
+    h('span', { dir: directionOf(words ?? '') }, words),
+  ];
   if (!id) return h('blockquote', { class: 'quote' }, inner);
 
   const onclick = () => actions.jump(id);

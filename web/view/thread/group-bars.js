@@ -5,6 +5,7 @@
  * see.
  */
 
+import { directionOf } from '../../language/direction.js';
 import { beginning } from '../../model/fields.js';
 import { hasNewAnnouncement } from '../../model/roles.js';
 import { ANNOUNCEMENTS } from '../../service/stored.js';
@@ -18,7 +19,7 @@ const REMEMBERED = 200;
 
 /** @param {Parameters<typeof icon>[0]} symbol @param {string} title @param {string} text @param {() => void} onclick */
 function barButton(symbol, title, text, onclick) {
-  const words = [h('strong', {}, title), ' ', h('span', { dir: 'auto' }, text)];
+  const words = [h('strong', {}, title), ' ', h('span', { dir: directionOf(text) }, text)];
   return h('button', { type: 'button', class: 'bar-text', onclick }, icon(symbol), words);
 }
 

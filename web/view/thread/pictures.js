@@ -3,6 +3,7 @@
  */
 
 import { duration } from '../../format.js';
+import { directionOf } from '../../language/direction.js';
 import { KIND } from '../../model/conversation.js';
 import { attachmentParts } from '../media/attachment-card.js';
 import { h, icon } from '../dom.js';
@@ -80,14 +81,14 @@ export function video({ data, url, seconds, name }, { ui: { t }, actions, item }
 
   const still = pictureSource(data);
   if (!still) {
-    const facts = [duration(seconds), t(url ? 'video.open' : 'file.none')];
+    const facts = [t.number(duration(seconds)), t(url ? 'video.open' : 'file.none')];
     return { kind: 'file', body: around('attachment', attachmentParts('film', name || t('preview.video'), facts)) };
   }
 
   const inner = [
     h('img', { src: still, alt: t('video.open') }),
     h('span', { class: 'photo-play' }, icon('play')),
-    h('span', { class: 'photo-time' }, duration(seconds)),
+    h('span', { class: 'photo-time' }, t.number(duration(seconds))),
   ];
   return { kind: 'image', body: around('photo', inner) };
 }
@@ -95,8 +96,8 @@ export function video({ data, url, seconds, name }, { ui: { t }, actions, item }
 /** @param {Shown<'card'>} what @param {RowContext} context */
 export function card({ title, text, image: src, url }, { ui }) {
   const body = cardAround(url, [
-    h('strong', { class: 'card-title' }, title || url),
-    text && h('p', { class: 'card-text' }, text),
+    h('strong', { class: 'card-title', dir: directionOf(title) }, title || url),
+    text && h('p', { class: 'card-text', dir: directionOf(text) }, text),
     url && h('span', { class: 'card-host' }, icon('link'), new URL(url).host),
   ]);
   if (!src) return { kind: 'card', body };

@@ -55,7 +55,12 @@ export function reactionsDrawer(note, { ui, actions, item }) {
     const { shown = [], rest = 0 } = values ?? {};
     const buttons = shown.map(({ emoji, count, isMine, title }) => {
       const props = { type: 'button', class: 'reaction', 'data-emoji': emoji, 'aria-pressed': String(isMine), title };
-      return h('button', { ...props, onclick: () => toggle(emoji) }, h('bdi', {}, reactionLabel(emoji)), ` ${count}`);
+      return h(
+        'button',
+        { ...props, onclick: () => toggle(emoji) },
+        h('bdi', {}, reactionLabel(emoji)),
+        ` ${ui.t.number(count)}`,
+      );
     });
     const restProps = { type: 'button', class: 'reaction', title: ui.t('reactions.show'), onclick: showAll };
     const focusedEmoji = place.contains(ui.focused) && ui.focused?.getAttribute('data-emoji');
