@@ -64,4 +64,25 @@ describe('texts in the chat page', () => {
     await ann.item('Bot').getByText('streamed', { exact: true }).waitFor();
     await ann.leave();
   });
+
+  it('keeps the selection and the focus in a plain text that grows, ends and gets a reaction', async (t) => {
+    const eli = await Person.login('Eli');
+    const bot = await connect(t, 'writer', 'Writer');
+    await bot.send(text('Hello', 'eli'));
+    await eli.open('Writer');
+    const stream = bot.stream({ kind: 1, target: 'eli', content: { format: 'plain' } });
+    stream.append('See https://example.com/ and');
+    const link = eli.message('See').getByRole('link');
+    await link.evaluate((a) => {
+      a.focus();
+      getSelection().selectAllChildren(a);
+    });
+
+    stream.append(' **more**');
+    await bot.react(await stream.finish(), '👍');
+    await eli.message('**more**').locator('.reaction').waitFor();
+    const kept = await link.evaluate((a) => [a === document.activeElement, String(getSelection())]);
+    assert.deepEqual(kept, [true, 'https://example.com/']);
+    await eli.leave();
+  });
 });
