@@ -69,9 +69,7 @@ export class ContactsLoader {
     this.#needs.navigation.addEventListener('move', () => this.loaded?.showChats());
   }
 
-  /** @param {import('./drawing.js').Changed} changed */
-  draw(changed) {
-    if (changed.has('all')) this.loaded?.reset();
+  draw() {
     this.loaded?.draw();
   }
 

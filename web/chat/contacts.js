@@ -42,7 +42,7 @@ export class Contacts {
     this.ui = ui;
     this.sdk = sdk;
     this.store = store;
-    this.friends = new Friends(sdk.contacts, store.people);
+    this.friends = new Friends(sdk.contacts, store);
     this.hosted = new HostedGroups(sdk.hosted, store, names, usersIn);
 
     page.search.friends = async (text, limit) =>
@@ -77,7 +77,6 @@ export class Contacts {
       if (detail.what !== 'react') hosted.messageChanged(detail);
     });
     friends.addEventListener('friends', () => this.#reviewRefused());
-    friends.addEventListener('count', () => this.draw());
     ui.byId('log', HTMLElement).addEventListener('click', (e) => this.#linkClicked(e));
   }
 
@@ -126,6 +125,7 @@ export class Contacts {
     const { page, store, friends } = this;
     this.#tabs.draw({ shown: page.contacts.isOffered, unread: store.unread, waiting: friends.waiting });
     this.#bars.draw();
+    this.#book?.draw();
   }
 
   showChats() {
@@ -140,11 +140,6 @@ export class Contacts {
         this.#book.shown();
       }),
     );
-  }
-
-  /** Renders the address book again, in another language or with other functions. */
-  reset() {
-    this.#book?.reset();
   }
 
   /** Loads the address book and the dialogs, once. After a failure, the next call tries again. */

@@ -2,9 +2,9 @@
  * Forwards a message to several conversations, and tells the user which of them have not got it.
  */
 
+import { fullName } from '../format.js';
 import { parseKey } from '../model/conversation.js';
 import { forwarded } from '../model/replies.js';
-import { fullName } from '../view/thread/subject.js';
 
 /**
  * @param {import('./assembly.js').Needs<'ui' | 'store' | 'chat'>} page

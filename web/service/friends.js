@@ -1,7 +1,7 @@
 /**
  * The user's remarks for friends, and the number of requests that wait for the user.
  *
- * Emits `friends` and `requests` when lists of these are outdated, and `count` when `waiting` has changed.
+ * Emits `friends` and `requests` when lists of these are outdated.
  */
 
 /** Entries per request: the most that the server allows. */
@@ -43,12 +43,12 @@ export class Friends extends EventTarget {
 
   /**
    * @param {import('../../sdk/js/host/types.js').Contacts} api
-   * @param {import('../model/people.js').People} people
+   * @param {import('../model/store.js').Store} store
    */
-  constructor(api, people) {
+  constructor(api, store) {
     super();
     this.api = api;
-    this.people = people;
+    this.store = store;
   }
 
   /** The ids of all friends. They are loaded on first use after a change. */
@@ -99,7 +99,7 @@ export class Friends extends EventTarget {
       for (const { id, remark } of page.users) remarks.set(id, remark);
       after = page.next;
     } while (after);
-    this.people.setRemarks(remarks);
+    this.store.people.setRemarks(remarks);
   }
 
   async #count() {
@@ -114,6 +114,6 @@ export class Friends extends EventTarget {
 
     if (waiting === this.waiting) return;
     this.waiting = waiting;
-    this.dispatchEvent(new Event('count'));
+    this.store.notify('list');
   }
 }

@@ -152,7 +152,7 @@ test('remarks come from all pages, and hints during a request lead to one more',
     asked.push(after);
     return after ? { users: [{ id: 'cy', remark: 'C' }] } : { users: [{ id: 'bo', remark: 'B' }], next: 'n' };
   };
-  const friends = new Friends({ remarks }, people);
+  const friends = new Friends({ remarks }, { people });
   await Promise.all([friends.friendsChanged(), friends.friendsChanged(), friends.friendsChanged()]);
   assert.deepEqual(asked, [undefined, 'n', undefined, 'n']);
   assert.deepEqual(
@@ -166,10 +166,7 @@ test('only requests that the user can answer are counted, and an error keeps the
     { requests: [{ answerable: true }, { answerable: false }], next: 'n' },
     { requests: [{ answerable: true }] },
   ];
-  const friends = new Friends(
-    { requests: async () => pages.shift() ?? Promise.reject(error('busy')) },
-    annsStore().people,
-  );
+  const friends = new Friends({ requests: async () => pages.shift() ?? Promise.reject(error('busy')) }, annsStore());
   await friends.requestsChanged();
   assert.equal(friends.waiting, 2);
   await friends.requestsChanged();

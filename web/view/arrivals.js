@@ -3,9 +3,9 @@
  * background.
  */
 
+import { fullName } from '../format.js';
 import { KIND } from '../model/conversation.js';
 import { markedPreview } from './preview.js';
-import { fullName } from './thread/subject.js';
 
 /** How long the name of a new sender is awaited, ms. */
 const NAME_WAIT = 500;

@@ -3,30 +3,37 @@
  */
 
 import { setText } from './dom.js';
+import { drawer } from './draw.js';
 
 /** @typedef {import('./ui.js').Ui} Ui */
 
 export class Banner {
-  #element;
-  /** @type {ReturnType<typeof setInterval> | undefined} */
+  #draw;
+  /** The store does not tell of the countdown. @type {ReturnType<typeof setTimeout> | undefined} */
   #ticker;
 
   /** @param {Ui} ui @param {import('../service/connection.js').Connection} connection */
   constructor(ui, connection) {
     this.ui = ui;
     this.connection = connection;
-    this.#element = ui.byId('banner', HTMLElement);
-    ui.signal.addEventListener('abort', () => clearInterval(this.#ticker));
+    this.#draw = drawer(ui, (/** @type {string} */ text) => this.#fill(text));
+    ui.signal.addEventListener('abort', () => clearTimeout(this.#ticker));
   }
 
   render() {
-    const { t, byId, announce } = this.ui;
     const text = this.#text();
-    const wasHidden = this.#element.hidden;
-    this.#element.hidden = !text;
+    this.#draw(text);
+    clearTimeout(this.#ticker);
+    if (text && !this.ui.signal.aborted) this.#ticker = setTimeout(() => this.render(), 500);
+  }
+
+  /** @param {string} text */
+  #fill(text) {
+    const { t, byId, announce } = this.ui;
+    const banner = byId('banner', HTMLElement);
+    const wasHidden = banner.hidden;
+    banner.hidden = !text;
     setText(byId('banner-text', HTMLElement), text);
-    clearInterval(this.#ticker);
-    if (text && !this.ui.signal.aborted) this.#ticker = setInterval(() => setText(byId('banner-text', HTMLElement), this.#text()), 500);
     // Announced once, not with every second of the countdown.
     if (text && wasHidden) announce(text);
     else if (!text && !wasHidden) announce(t('state.back'));

@@ -2,13 +2,12 @@
  * The dialog with the members and settings of a group, discussion or chatroom.
  */
 
-import { distinctId } from '../format.js';
+import { distinctId, fullName } from '../format.js';
 import { KIND } from '../model/conversation.js';
 import { confirm, dialog } from './dialogs.js';
 import { fill, h, icon, iconButton, isComposing } from './dom.js';
 import { drawer } from './draw.js';
 import { totalText } from './header.js';
-import { fullName } from './thread/subject.js';
 
 /** @typedef {import('./ui.js').Ui} Ui */
 /** @typedef {import('../model/types.js').Group} Group */

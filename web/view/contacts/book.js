@@ -4,6 +4,7 @@
 
 import { dialog } from '../dialogs.js';
 import { fill, h } from '../dom.js';
+import { drawer } from '../draw.js';
 import { badge } from '../list/tabs.js';
 import { entry, personContent, refill, searchField, whileOpen } from './controls.js';
 import { findPeople } from './find.js';
@@ -86,52 +87,46 @@ export class Book {
   #entries = h('div', { class: 'book-entries' });
   /** @type {PagedList<Contact> | undefined} */
   #list;
-  /** The language, features, settings and rights with which the book was drawn, as JSON. */
-  #drawn = '';
+  #drawList;
+  #drawEntries;
 
   /** @param {Contacts} contacts @param {HTMLElement} pane */
   constructor(contacts, pane) {
     this.contacts = contacts;
     this.pane = pane;
+    this.#drawList = drawer(contacts.ui, () => this.#fillPane());
+    this.#drawEntries = drawer(contacts.ui, this.#fillEntries.bind(this));
     contacts.friends.addEventListener('friends', () => {
       if (!pane.hidden) this.#list?.reload();
     });
-    contacts.friends.addEventListener('count', () => this.#drawEntries());
   }
 
   /** The user has selected the tab. The list is loaded again, because no event tells when a friend changes a name. */
   shown() {
-    if (!this.reset()) this.#list?.restart();
+    const earlier = this.#list;
+    this.draw();
+    if (this.#list === earlier) this.#list?.restart();
   }
 
-  /**
-   * Renders everything again if the book is visible and `#drawn` is outdated.
-   * @returns {boolean} whether it has rendered
-   */
-  reset() {
-    const { ui, sdk } = this.contacts;
-    const renderKey = JSON.stringify([
-      ui.texts.revision,
-      [...ui.disabled],
-      sdk.contacts.settings,
-      sdk.rights?.forbidden,
-    ]);
-    if (renderKey === this.#drawn || this.pane.hidden) return false;
+  draw() {
+    if (this.pane.hidden) return;
+    const { friends, hasDirectory } = this.contacts;
+    this.#drawEntries({ waiting: friends.waiting, hasDirectory });
+    this.#drawList(null);
+  }
 
-    this.#drawn = renderKey;
+  #fillPane() {
     this.#entries.hidden = false;
     const { list, search } = peopleList(this.contacts, 'list', this.#entries);
     this.#list = list;
     fill(this.pane, search.element, list.element);
-    this.#drawEntries();
     list.restart();
-    return true;
   }
 
-  #drawEntries() {
+  /** @param {{waiting: number, hasDirectory: boolean}} values */
+  #fillEntries({ waiting, hasDirectory }) {
     const { contacts } = this;
     const { ui, page } = contacts;
-    const { waiting } = contacts.friends;
     const { t } = ui;
     refill(
       ui,
@@ -144,7 +139,7 @@ export class Book {
       ),
       entry('invite', t('friend.find'), () => findPeople(contacts)),
       entry('people', t('new.groups'), () => page.actions.listGroups()),
-      contacts.hasDirectory && entry('list', t('book.directory'), () => showDirectory(contacts)),
+      hasDirectory && entry('list', t('book.directory'), () => showDirectory(contacts)),
     );
   }
 }
