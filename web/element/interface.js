@@ -98,12 +98,8 @@ class SiteClient extends Client {
 }
 
 export class Interface {
-  /** The settings with which the chat was last drawn. */
-  #drawn = '';
   /** The key of the last private chat whose receiver `#checkReceiver` has looked up. */
   #checked = '';
-  /** What the site has last added to the chat, as JSON. */
-  #siteSettings = '';
   /** The chatrooms for which a newer token was requested. @type {Set<string>} */
   #renewed = new Set();
   #site = new Site();
@@ -159,12 +155,7 @@ export class Interface {
     const { people } = page.store;
     if (parseKey(only).kind === KIND.room && (people.group(only)?.name ?? '') !== roomTitle)
       people.setGroup(only, { name: roomTitle });
-
-    // Frameworks pass a new object of renderers with each rendering. Drawing again would lose the state of their nodes.
-    const drawn = JSON.stringify([[...ui.disabled], Object.keys(renderers)]);
-    if (drawn !== this.#drawn) page.store.notify();
-    page.drawing.flush();
-    this.#drawn = drawn;
+    page.store.notify();
   }
 
   /** Passes on what the site adds to the chat. @param {string} only */
@@ -184,10 +175,6 @@ export class Interface {
     ui.site.picture = this.#site.picture(element.getAttribute('chat-picture'));
     ui.site.personClicked = (user, key) => this.#personClicked(user, key);
     ui.site.hasPersonButtons = this.#hearsPerson();
-
-    const settings = JSON.stringify([ui.site, message.length, conversation.length]);
-    if (settings !== this.#siteSettings) page.store.notify('thread');
-    this.#siteSettings = settings;
   }
 
   /** @param {string} user @param {string} key @returns {boolean} whether the site has handled the click */

@@ -5,7 +5,7 @@
  * of a row's result names the body that draws it (view/thread/bodies.js).
  */
 
-import { recordLine } from './calls.js';
+import { isCrossed, recordLine } from './calls.js';
 import {
   address,
   beginning,
@@ -59,6 +59,8 @@ import { discussionNotice, groupNotice, noticeText, plainNotice } from './notice
  * @property {string} [file] the field with the link to its file, or with the file itself
  * @property {'pictures' | 'files'} [gallery] the tab that lists it. Such a message can have a caption
  * @property {boolean} [isRecord] it reports an event, so it has no quote, and cannot be forwarded or changed
+ * @property {boolean} [hasState] the node writes its state into `expansion`. A snapshot keeps that, and no site draws it
+ * @property {(m: Message) => boolean} [omits] whether the thread and the search leave a message out
  */
 
 /** The rest of a longer text is shown on request, because it would slow the browser down. */
@@ -137,6 +139,8 @@ export const CLASSES = [
     read: readText,
     show: (c) => ({ as: 'call', text: c.content }),
     line: (_, { message, t, now }) => recordLine(message, t, now),
+    omits: isCrossed,
+    hasState: true,
     isRecord: true,
   }),
   row({ type: 'RC:TxtMsg', read: readText, show: showText, line: textLine }),
@@ -237,6 +241,9 @@ function notice(type, read, show) {
 
 /** @param {Message} m */
 export const classOf = (m) => CLASSES.find(({ type, when }) => type === m.type && (!when || when(m)));
+
+/** @param {Message} m */
+export const isOmitted = (m) => classOf(m)?.omits?.(m) === true;
 
 /** The types that a tab of the gallery lists. @param {'pictures' | 'files'} tab */
 export const typesIn = (tab) => CLASSES.filter(({ gallery }) => gallery === tab).map(({ type }) => type);

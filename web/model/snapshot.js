@@ -4,6 +4,7 @@
  * Restored messages are marked as `cached`. The store drops them when it gets the same part from the server.
  */
 
+import { classOf } from './classes.js';
 import { isShown, usersIn } from './content.js';
 import { hasMembers, KIND } from './conversation.js';
 import { abridged, beginning, objectOf } from './fields.js';
@@ -35,8 +36,8 @@ const UNUSED = {
   readers: undefined,
 };
 
-/** The expansion of a call's record is its state, which the node has written. @template {Message} M @param {M} m */
-const withoutUnused = (m) => ({ ...m, ...UNUSED, expansion: m.call && m.expansion });
+/** @template {Message} M @param {M} m */
+const withoutUnused = (m) => ({ ...m, ...UNUSED, expansion: classOf(m)?.hasState && m.expansion });
 
 /**
  * Copies the top of the list without chatrooms, the newest messages of these conversations, and the names of the users

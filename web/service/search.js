@@ -3,7 +3,7 @@
  */
 
 import { code } from '../base/errors.js';
-import { isCrossed } from '../model/calls.js';
+import { isOmitted } from '../model/classes.js';
 import { firstBytes, fitsId, ID_BYTES } from '../format.js';
 import { matching } from '../model/mentions.js';
 
@@ -47,7 +47,7 @@ export class Search {
   async messages(query) {
     try {
       const page = await this.client.searchMessages({ ...query, text: query.text && firstBytes(query.text, TEXT_BYTES) });
-      return { ...page, messages: page.messages.filter((m) => !isCrossed(m)) };
+      return { ...page, messages: page.messages.filter((m) => !isOmitted(m)) };
     } catch (e) {
       if (code(e) === 'not_supported') this.hasMessages = false;
       throw e;

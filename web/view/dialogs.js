@@ -70,7 +70,7 @@ export class Dialog extends EventTarget {
   #update() {
     const { frame, dialogs } = this.ui;
     const top = dialogs.at(-1)?.element;
-    for (const child of frame.querySelectorAll(':scope > :not(#toast, #announce, .call[data-size="card"])')) child.toggleAttribute('inert', top !== undefined && !child.contains(top));
+    for (const child of frame.querySelectorAll(':scope > :not(#toast, #announce, [data-above-dialogs])')) child.toggleAttribute('inert', top !== undefined && !child.contains(top));
     this.ui.layoutChanged();
   }
 }

@@ -6,7 +6,7 @@
  */
 
 import { isHidden } from '../model/blocked.js';
-import { isCrossed } from '../model/calls.js';
+import { isOmitted } from '../model/classes.js';
 import { countText } from '../model/conversation.js';
 import { rowsOf } from '../model/rows.js';
 import { dividerOf, newestId } from '../model/thread.js';
@@ -174,7 +174,7 @@ export class ThreadView {
     if (held && thread.loaded && thread.more && thread.items[0]?.id > held) this.#anchor.place = null;
 
     const unread = thread.loaded && dividerOf(thread, conversation);
-    const shown = thread.items.filter((item) => !isCrossed(item));
+    const shown = thread.items.filter((item) => !isOmitted(item));
     this.#unseen = (unread && shown.find(({ id, mine }) => !mine && id >= unread && id > this.#passed)?.id) || '';
     // The newest messages arrive first. If they were shown, the view would then jump back to the first unread one.
     const isOpening = !thread.loaded && thread.loading !== 'failed';

@@ -26,7 +26,7 @@ export function deviceOf(node, device, storage = memoryStorage()) {
   return client;
 }
 
-/** Loads a page as page.js does. It makes no pauses between requests. `open` is the key of a conversation. */
+/** Loads a page as web/chat/assembly.js does. It makes no pauses between requests. `open` is the key of a conversation. */
 export async function loadPage(client, token, open = '') {
   const page = servicesOf(client, new Store(), { pace: 0 });
   await logIn(page.chat, token);

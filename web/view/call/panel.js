@@ -157,6 +157,7 @@ export class Panel {
     const call = this.#call;
     const smallSize = call.state === 'ringing' ? 'card' : 'bar';
     Object.assign(this.#element.dataset, { state: call.state, size: this.isFull ? 'full' : smallSize });
+    this.#element.toggleAttribute('data-above-dialogs', !this.isFull && smallSize === 'card');
     this.#element.setAttribute('aria-label', `${t(titleKey(call))}: ${this.#peer.name}`);
 
     setText(this.#name, this.#peer.name);
