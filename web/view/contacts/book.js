@@ -6,7 +6,7 @@ import { dialog } from '../dialogs.js';
 import { fill, h } from '../dom.js';
 import { drawer } from '../draw.js';
 import { badge } from '../list/tabs.js';
-import { entry, personContent, refill, searchField, whileOpen } from './controls.js';
+import { entry, personContent, personValues, refill, searchField, whileOpen } from './controls.js';
 import { findPeople } from './find.js';
 import { PagedList } from './paged-list.js';
 import { showRequests } from './requests.js';
@@ -42,7 +42,7 @@ function peopleList(contacts, source, before) {
       h(
         'button',
         { type: 'button', class: 'person', 'data-focus': user.id, onclick: () => contacts.card(user.id) },
-        personContent(ui, people, user, !isFriends),
+        personContent(ui, personValues(people, user, !isFriends)),
         user.friend && h('span', { class: 'tag' }, t('card.friend')),
       ),
     end(n) {

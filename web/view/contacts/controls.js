@@ -86,25 +86,29 @@ export function refill(ui, el, ...children) {
 }
 
 /**
- * The picture and the names of a user of a list. The application's names take precedence, as in the chat.
+ * The picture and the names of a user of a list, as values. The application's names take precedence, as in the chat.
  *
- * @param {Ui} ui
  * @param {import('../../model/people.js').People} people
  * @param {{id: string, name: string, portrait: string, remark?: string, nickname?: string}} user
  * @param {boolean} [byName] the list is sorted by the users' own names, so these come first
  */
-export function personContent(ui, people, user, byName = false) {
+export function personValues(people, user, byName = false) {
   const own = people.withSupplied({ id: user.id, name: user.name || user.id, portrait: user.portrait });
   const alias = (user.remark ?? people.remark(user.id)) || user.nickname || own.name;
   const name = byName ? own.name : alias;
   const secondName = byName ? alias : own.name;
+  return { face: { ...own, name }, second: name === secondName ? distinctId(own) : secondName };
+}
+
+/** @param {Ui} ui @param {ReturnType<typeof personValues>} values */
+export function personContent(ui, { face, second }) {
   return [
-    ui.avatar({ ...own, name }),
+    ui.avatar(face),
     h(
       'span',
       { class: 'person-text' },
-      h('span', { class: 'person-name' }, name),
-      h('span', { class: 'person-id' }, name === secondName ? distinctId(own) : secondName),
+      h('span', { class: 'person-name' }, face.name),
+      h('span', { class: 'person-id' }, second),
     ),
   ];
 }

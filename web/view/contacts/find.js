@@ -4,7 +4,7 @@
 
 import { dialog } from '../dialogs.js';
 import { h } from '../dom.js';
-import { personContent, searchField } from './controls.js';
+import { personContent, personValues, searchField } from './controls.js';
 import { PagedList } from './paged-list.js';
 
 /** @typedef {import('../../chat/contacts.js').Contacts} Contacts */
@@ -30,7 +30,7 @@ export function findPeople(contacts, first = '') {
       h(
         'button',
         { type: 'button', class: 'person', 'data-focus': user.id, onclick: () => contacts.card(user.id) },
-        personContent(ui, people, user),
+        personContent(ui, personValues(people, user)),
       ),
     end(n) {
       if (!text) return t('find.hint');

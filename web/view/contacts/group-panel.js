@@ -12,10 +12,11 @@ import { attempt, dangerRow, editText, entry, row, rows, toggle } from './contro
 import { chooseOwner, dismissGroup, editManagers, editPermissions } from './group-admin.js';
 import { editAnnouncement, groupDialog, showAnnouncement, showPins } from './group-texts.js';
 import { showLink } from './join.js';
-import { inviteMembers, listMembers, memberRow, NAME_LENGTH } from './members.js';
+import { inviteMembers, listMembers, memberRow, memberValues, NAME_LENGTH } from './members.js';
 
 /** @typedef {import('../../chat/contacts.js').Contacts} Contacts */
 /** @typedef {import('../../../sdk/js/host/types.js').HostedGroup} HostedGroup */
+/** @typedef {ReturnType<GroupPanel['values']>} Values */
 
 /** Members that the dialog shows itself. */
 const SHOWN_MEMBERS = 3;
@@ -57,26 +58,42 @@ class GroupPanel {
 
   /** @param {Contacts} contacts @param {string} key */
   constructor(contacts, key) {
-    const { ui, store } = contacts;
+    const { ui } = contacts;
     this.contacts = contacts;
     this.ui = ui;
     this.key = key;
     this.#view = groupDialog(contacts, key, {
       name: 'info-dialog group-panel',
       title: ui.t('group.info'),
-      depends: (group) => {
-        const { dnd, pinned } = store.conversations.get(key) ?? {};
+      values: (group) => {
         this.#loadMembers(group);
-        return [group, dnd, pinned, this.#members, this.#members.map(({ id }) => store.people.person(id))];
+        return this.values(group);
       },
-      draw: (group) => [
-        this.#head(group),
-        this.#people(group),
-        this.#texts(group),
-        ui.has('options') && this.#settings(group),
+      draw: (values) => [
+        this.#head(values),
+        this.#people(values),
+        this.#texts(values),
+        values.hasOptions && this.#settings(values),
       ],
     });
     this.#view.opened.element.append(this.#file);
+  }
+
+  /** @param {HostedGroup} group */
+  values(group) {
+    const { ui } = this;
+    const { people, conversations } = this.contacts.store;
+    const { dnd = false, pinned = false } = conversations.get(this.key) ?? {};
+    return {
+      group,
+      dnd,
+      pinned,
+      peer: people.peer({ kind: KIND.group, target: group.target }),
+      members: this.#members.map((member) => memberValues(people, member)),
+      hasOptions: ui.has('options'),
+      hasFiles: ui.has('files'),
+      canEdit: group.can.edit && ui.has('options'),
+    };
   }
 
   /** @param {HostedGroup} group */
@@ -98,9 +115,6 @@ class GroupPanel {
     return hosted.after(target, sdk.hosted.set(target, changes));
   }
 
-  /** @param {HostedGroup} group */
-  #canEdit = (group) => group.can.edit && this.ui.has('options');
-
   async #upload() {
     const { ui } = this;
     const { page } = this.contacts;
@@ -115,17 +129,15 @@ class GroupPanel {
     await attempt(ui, saving);
   }
 
-  /** @param {HostedGroup} group */
-  #head(group) {
+  /** @param {Values} values */
+  #head({ group, peer, canEdit, hasFiles }) {
     const { ui } = this;
-    const { store } = this.contacts;
     const { t } = ui;
-    const peer = store.people.peer({ kind: KIND.group, target: group.target });
     const link = (/** @type {string} */ key, /** @type {() => void} */ onclick) =>
       h('button', { type: 'button', class: 'link', 'data-focus': key, onclick }, t(key));
     const pictureButtons =
-      this.#canEdit(group) &&
-      ui.has('files') &&
+      canEdit &&
+      hasFiles &&
       h(
         'div',
         { class: 'profile-picture' },
@@ -143,8 +155,9 @@ class GroupPanel {
     );
   }
 
-  /** @param {HostedGroup} group */
-  #people({ target, total, can }) {
+  /** @param {Values} values */
+  #people({ group, members }) {
+    const { target, total, can } = group;
     const { contacts, ui, key } = this;
     const { t } = ui;
     const choose = (/** @type {string} */ user) =>
@@ -157,18 +170,17 @@ class GroupPanel {
       h(
         'ul',
         { class: 'people', 'aria-label': t('group.members') },
-        this.#members.map((member) => h('li', {}, memberRow(contacts, member, choose))),
+        members.map((member) => h('li', {}, memberRow(ui, member, choose))),
       ),
-      total > this.#members.length && rows(row(t('members.all'), t.number(total), listAll)),
+      total > members.length && rows(row(t('members.all'), t.number(total), listAll)),
     );
   }
 
-  /** @param {HostedGroup} group */
-  #texts(group) {
+  /** @param {Values} values */
+  #texts({ group, canEdit }) {
     const { contacts, ui, key } = this;
     const { t } = ui;
     const { name, introduction, announcement, pins, can } = group;
-    const canEdit = this.#canEdit(group);
 
     const rename = () =>
       editText(ui, { title: t('group.name'), value: name, max: NAME_LENGTH, required: true }, (text) =>
@@ -199,13 +211,12 @@ class GroupPanel {
     );
   }
 
-  /** @param {HostedGroup} group */
-  #settings(group) {
+  /** @param {Values} values */
+  #settings({ group, dnd, pinned }) {
     const { contacts, ui, key } = this;
-    const { sdk, page, hosted, store } = contacts;
+    const { sdk, page, hosted } = contacts;
     const { t } = ui;
     const { target, remark, nickname, managers } = group;
-    const { dnd = false, pinned = false } = store.conversations.get(key) ?? {};
     const isOwner = group.role === 'owner';
 
     const editRemark = () =>

@@ -8,6 +8,7 @@ import { fullTime } from '../../format.js';
 import { KIND } from '../../model/conversation.js';
 import { dialog } from '../dialogs.js';
 import { h, iconButton } from '../dom.js';
+import { drawer } from '../draw.js';
 import { formatted } from '../formatted.js';
 import { markedPreview } from '../preview.js';
 import { editText, refill, whileOpen } from './controls.js';
@@ -20,25 +21,24 @@ const ANNOUNCEMENT_LENGTH = 1024;
 /**
  * Opens a dialog that follows the changes of a group. It closes when the user is no longer a member.
  *
+ * @template Values
  * @param {Contacts} contacts
  * @param {string} key
  * @param {object} view
  * @param {string} view.name CSS class
  * @param {string} view.title
- * @param {(group: HostedGroup) => unknown} view.depends returns all that `draw` shows
- * @param {(group: HostedGroup) => import('../dom.js').Child[]} view.draw
+ * @param {(group: HostedGroup) => Values} view.values
+ * @param {(values: Values) => import('../dom.js').Child[]} view.draw
  */
-export function groupDialog({ ui, store, hosted }, key, { name, title, depends, draw }) {
+export function groupDialog({ ui, store, hosted }, key, { name, title, values, draw }) {
   const body = h('div', { class: 'info' });
   const opened = dialog(ui, name, title, body);
 
-  let shown = '';
+  const drawBody = drawer(ui, (/** @type {Values} */ shown) => refill(ui, body, ...draw(shown)));
   function update() {
     const group = store.people.group(key)?.hosted;
-    if (!group) return opened.close();
-    const renderKey = JSON.stringify(depends(group));
-    if (renderKey !== shown) refill(ui, body, ...draw(group));
-    shown = renderKey;
+    if (group) drawBody(values(group));
+    else opened.close();
   }
 
   opened.addEventListener('close', hosted.watch(key));
@@ -47,7 +47,7 @@ export function groupDialog({ ui, store, hosted }, key, { name, title, depends, 
   return { opened, update };
 }
 
-/** @param {Contacts} contacts @param {HostedGroup} group */
+/** @param {Contacts} contacts @param {Pick<HostedGroup, 'target' | 'announcement'>} group */
 export function editAnnouncement({ ui, sdk, hosted }, { target, announcement }) {
   const options = {
     title: ui.t('announcement.edit'),
@@ -73,7 +73,7 @@ export function showAnnouncement(contacts, key) {
     return [author(group), fullTime(group.announcement_at, texts.locale)].filter(Boolean).join(' · ');
   }
 
-  /** @param {HostedGroup} group */
+  /** @param {Pick<HostedGroup, 'target' | 'announcement'>} group */
   function editButton(group) {
     const onclick = () => editAnnouncement(contacts, group);
     return h('button', { type: 'button', class: 'button', 'data-focus': 'edit', onclick }, t('message.edit'));
@@ -82,11 +82,16 @@ export function showAnnouncement(contacts, key) {
   groupDialog(contacts, key, {
     name: 'announcement-dialog',
     title: t('announcement'),
-    depends: (group) => [group.announcement, group.announcement_at, group.can.edit, author(group)],
+    values: (group) => ({
+      target: group.target,
+      announcement: group.announcement,
+      origin: origin(group),
+      canEdit: group.can.edit && ui.has('options'),
+    }),
     draw: (group) => [
-      h('p', { class: 'hint' }, origin(group)),
+      h('p', { class: 'hint' }, group.origin),
       formatted(group.announcement),
-      group.can.edit && ui.has('options') && h('div', { class: 'dialog-actions' }, editButton(group)),
+      group.canEdit && h('div', { class: 'dialog-actions' }, editButton(group)),
     ],
   });
 }
@@ -96,56 +101,61 @@ export function showPins(contacts, key) {
   const { ui, page } = contacts;
   const { people } = contacts.store;
   const { t } = ui;
-  const pins = () =>
-    (people.group(key)?.pinned ?? []).map((m) => ({
-      m,
+  const valuesOf = (/** @type {HostedGroup} */ { target, can, pins }) => ({
+    target,
+    canEdit: can.edit,
+    isEmpty: pins.length === 0,
+    unseen: people.group(key)?.unseenPins ?? [],
+    pins: (people.group(key)?.pinned ?? []).map((m) => ({
+      id: m.id,
       person: people.person(m.from, key),
       text: markedPreview(ui, m, people),
-    }));
-  const unseen = () => people.group(key)?.unseenPins ?? [];
+    })),
+  });
+  /** @typedef {ReturnType<typeof valuesOf>} Values */
   const jump = (/** @type {string} */ id) => {
     ui.closeAll();
     page.navigation.show(id, t('search.gone'));
   };
 
-  /** @param {Parameters<Contacts['pin']>[0]} message @param {string} text */
-  const unpinButton = (message, text) =>
-    iconButton('close', t('pins.remove', { text }), () => contacts.pin(message, false));
+  /** @param {Values} values @param {string} id @param {string} text */
+  const unpinButton = ({ canEdit, target }, id, text) =>
+    canEdit &&
+    iconButton('close', t('pins.remove', { text }), () => contacts.pin({ kind: KIND.group, target, id }, false));
 
-  /** @param {HostedGroup} group @param {ReturnType<typeof pins>[number]} pin */
-  function pinRow(group, { m, person, text }) {
+  /** @param {Values} values @param {Values['pins'][number]} pin */
+  function pinRow(values, { id, person, text }) {
     const lines = h(
       'span',
       { class: 'person-text' },
       h('span', { class: 'person-name' }, person.name),
       h('span', { class: 'request-text', dir: 'auto' }, text),
     );
-    const onclick = () => jump(m.id);
+    const onclick = () => jump(id);
     const button = h(
       'button',
-      { type: 'button', class: 'person', 'data-focus': m.id, onclick },
+      { type: 'button', class: 'person', 'data-focus': id, onclick },
       ui.avatar(person),
       lines,
     );
-    return h('li', { class: 'member' }, button, group.can.edit && unpinButton(m, text));
+    return h('li', { class: 'member' }, button, unpinButton(values, id, text));
   }
 
-  /** A pinned message that the user cannot see. @param {HostedGroup} group @param {string} id */
-  function unseenRow({ can, target }, id) {
+  /** A pinned message that the user cannot see. @param {Values} values @param {string} id */
+  function unseenRow(values, id) {
     const text = t('pins.unseen');
-    const unpin = can.edit && unpinButton({ kind: KIND.group, target, id }, text);
-    return h('li', { class: 'member' }, h('p', { class: 'pin-unseen' }, text), unpin);
+    return h('li', { class: 'member' }, h('p', { class: 'pin-unseen' }, text), unpinButton(values, id, text));
   }
 
   groupDialog(contacts, key, {
     name: 'pins-dialog',
     title: t('pins.title'),
-    depends: (group) => [group.can.edit, unseen(), pins().map(({ m, person, text }) => [m.id, person, text])],
-    draw(group) {
-      const visibleRows = pins().map((pin) => pinRow(group, pin));
-      const unseenRows = unseen().map((id) => unseenRow(group, id));
+    values: valuesOf,
+    draw(values) {
+      const visibleRows = values.pins.map((pin) => pinRow(values, pin));
+      const unseenRows = values.unseen.map((id) => unseenRow(values, id));
       return [
-        !group.pins.length && h('p', { class: 'hint' }, t('pins.none')),
+        values.isEmpty && h('p', { class: 'hint' }, t('pins.none')),
         h('ul', { class: 'people' }, visibleRows, unseenRows),
       ];
     },

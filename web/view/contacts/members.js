@@ -9,7 +9,7 @@ import { matching } from '../../model/mentions.js';
 import { joinNames } from '../../model/notices.js';
 import { dialog } from '../dialogs.js';
 import { h } from '../dom.js';
-import { attempt, field, personContent, searchField, whileOpen } from './controls.js';
+import { attempt, field, personContent, personValues, searchField, whileOpen } from './controls.js';
 import { searchPeople } from './find.js';
 import { PagedList } from './paged-list.js';
 import { pickPeople } from './picker.js';
@@ -167,14 +167,19 @@ export function memberPages({ sdk, page, hosted, store: { people } }, target) {
   };
 }
 
-/** @param {Contacts} contacts @param {Member} member @param {(user: string) => void} choose */
-export function memberRow({ ui, store: { people } }, member, choose) {
+/** @param {import('../../model/people.js').People} people @param {Member} member */
+export function memberValues(people, member) {
   const { id, role } = member;
+  return { id, role, isMe: id === people.me.id, person: personValues(people, member) };
+}
+
+/** @param {import('../ui.js').Ui} ui @param {ReturnType<typeof memberValues>} values @param {(user: string) => void} choose */
+export function memberRow(ui, { id, role, isMe, person }, choose) {
   return h(
     'button',
     { type: 'button', class: 'person', 'data-focus': id, onclick: () => choose(id) },
-    personContent(ui, people, member),
-    id === people.me.id && h('span', { class: 'hint' }, ui.t('search.me')),
+    personContent(ui, person),
+    isMe && h('span', { class: 'hint' }, ui.t('search.me')),
     role !== 'member' && h('span', { class: 'tag' }, ui.t(`role.${role}`)),
   );
 }
@@ -200,7 +205,7 @@ export function listMembers(contacts, target, { title, others, choose }) {
         items: items.filter(({ id }) => !others || id !== people.me.id),
         next,
       })),
-    row: (member) => memberRow(contacts, member, choose),
+    row: (member) => memberRow(ui, memberValues(people, member), choose),
     end: (n) => !n && ui.t('list.nothing'),
   });
   const search = searchField(

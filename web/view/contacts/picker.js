@@ -3,7 +3,7 @@
  */
 
 import { fill, h, icon, setText } from '../dom.js';
-import { formDialog, personContent, searchField, segments } from './controls.js';
+import { formDialog, personContent, personValues, searchField, segments } from './controls.js';
 import { PagedList } from './paged-list.js';
 
 /** @typedef {import('../../model/types.js').Person & {remark?: string, nickname?: string, letter?: string}} Person */
@@ -92,7 +92,7 @@ export function pickPeople(
       },
     };
     const tick = h('span', { class: 'tick', 'aria-hidden': 'true' }, icon('check'));
-    return h('button', props, tick, personContent(ui, people, person, source.byName));
+    return h('button', props, tick, personContent(ui, personValues(people, person, source.byName)));
   }
 
   /** Selects a person, or ends the selection. @param {Person} person */
