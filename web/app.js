@@ -30,7 +30,7 @@ import { Ui } from './view/ui.js';
 const WORKER = 'sw.js';
 /** Errors with which the server refuses a token. */
 const REFUSED = new Set(['bad_token', 'token_expired', 'banned']);
-/** How long a logout waits for each of its requests, ms. */
+/** How long a logout waits for its requests, ms. */
 const PATIENCE = 2500;
 /** First and longest pause before a refused login is tried again, ms. */
 const FIRST_PAUSE = 2000;
@@ -316,7 +316,7 @@ async function reloadWhenAdmitted(account) {
     if (current !== account) return;
     const error = await probe.connect(account.token).then(() => '', code);
     if (current !== account) return probe.driver.disconnect();
-    if (!outlasts(account, error)) return location.reload();
+    if (!outlasts(account, error)) return back.reload();
   }
 }
 
@@ -335,9 +335,9 @@ function notice(account, error) {
 function ended(error) {
   if (current && outlasts(current, error)) {
     page?.suspend();
-    return location.reload(); // without a snapshot, the next page shows the refusal
+    return back.reload(); // without a snapshot, the next page shows the refusal
   }
-  return REFUSED.has(error) ? logOut(error) : endedDialog(ui, errorText(error), () => location.reload());
+  return REFUSED.has(error) ? logOut(error) : endedDialog(ui, errorText(error), () => back.reload());
 }
 
 async function askToLogOut() {
@@ -354,10 +354,9 @@ async function logOut(error = '') {
   page?.uploads.discard();
   if (account) forget(account);
   current = null;
-  const briefly = (/** @type {unknown} */ work) => Promise.race([work, new Promise((resolve) => setTimeout(resolve, PATIENCE))]);
-  await briefly(Promise.all([stop({ logout: true }), account && signOut(account)]));
-  await briefly(back.settled); // going back would cancel the reload
-  location.reload();
+  const ending = Promise.all([stop({ logout: true }), account && signOut(account)]);
+  await Promise.race([ending, new Promise((resolve) => setTimeout(resolve, PATIENCE))]);
+  await back.reload();
 }
 
 async function begin() {
@@ -418,7 +417,7 @@ async function start() {
     if (current?.dev || savedLogin()?.token === current?.token) return;
     if (current) forget(current);
     await stop();
-    location.reload();
+    await back.reload();
   });
   addEventListener('hashchange', () => (invitationInAddress() || deviceCodeInAddress()) && location.reload());
   addEventListener('hashchange', followJoinLink);

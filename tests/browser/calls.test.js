@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { jwt } from '../support/signing.js';
 import { until } from '../support/wait.js';
 import { button, CHROMIUM_ONLY, devicesOf, inState, isSounding, plays, released, useCalls } from './support/calls.js';
 import { inspect } from './support/chat-page.js';
@@ -99,4 +100,28 @@ test('of two tabs one sounds, a refused microphone is explained, and a missed ca
   await second.message('Declined').waitFor();
   await released(second.page);
   await cy.leave();
+});
+
+test('a ban during a call leads to its notice, however long the reload takes', CHROMIUM_ONLY, async () => {
+  const device = { ...DESK, serviceWorkers: 'block' };
+  const [eve, flo] = await Promise.all([Person.login('Eve', DESK), Person.arrive('Flo', device)]);
+  const login = { token: jwt(Person.server, 'flo', { name: 'Flo' }), dev: false };
+  await flo.page.evaluate((saved) => localStorage.setItem('hongyan.login', JSON.stringify(saved)), login);
+  await flo.page.reload();
+  await flo.begin('eve');
+  await button(flo.page, 'Video call').click();
+  await inState(eve.page, 'ringing');
+  await flo.page.waitForFunction('history.state?.layers === 1');
+
+  // The next page arrives only when the old one has closed the call, and has had its turn to go back for that.
+  const closed = Promise.withResolvers();
+  flo.page.on('console', (line) => line.text() === 'closed' && closed.resolve());
+  await flo.page.evaluate(() => {
+    const report = () => document.querySelector('.call') || setTimeout(() => setTimeout(console.log, 0, 'closed'));
+    new MutationObserver(report).observe(document.body, { childList: true, subtree: true });
+  });
+  await flo.page.route(flo.page.url(), (route) => closed.promise.then(() => route.continue()));
+
+  await Person.server.api('user/block', { userId: 'flo', minute: '5' });
+  await flo.page.getByText('This account is banned.').waitFor();
 });

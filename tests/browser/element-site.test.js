@@ -274,6 +274,18 @@ describe('the element in a site', () => {
     await gil.leave();
   });
 
+  it('enters a room that has refused it, when the session goes on with a token that names the room', async (t) => {
+    await Person.server.api('chatroom/create', { 'chatroom[stage]': 'stage' });
+    const tokenFor = (room) => jwt(Person.server, 'hal', { scope: { rooms: { [room]: 'write' } } });
+    const hal = await visit(t, `<hongyan-chat token="${tokenFor('lobby')}" room="stage"></hongyan-chat>`);
+    await hal.event('error', { code: 'room_failed' });
+
+    await hal.run((chat, token) => void (chat.getToken = () => token), tokenFor('stage'));
+    assert.equal(await hal.run(async (chat) => (await chat.getClient()).renewToken()), true);
+    await hal.page.locator('#input').waitFor();
+    await hal.context.close();
+  });
+
   it("shows a room in compact rows, and the site's child in place of the text field while it may only read", async (t) => {
     const host = await connect(t, 'host');
     await host.joinRoom('show');

@@ -76,8 +76,11 @@ describe('the bridge', () => {
     assert.equal(await app.call('back'), true);
     await app.event('navigation', { canGoBack: false });
 
+    await app.call('open', { with: 'bo' });
+    await app.event('conversation', { with: 'bo' });
     await app.set({ token: await token('cy'), offlineUser: 'cy' });
     await app.event('ready', { user: 'cy' });
+    assert.deepEqual(app.events('conversation').at(-1), {});
     assert.equal(await app.page.getByText('for Ann').count(), 0);
 
     await app.call('logout');
@@ -295,6 +298,7 @@ describe('the page', () => {
     await app.load(server.origin);
     await app.set({ offlineUser: 'fay' });
     await app.page.locator('.chat-item', { hasText: 'kept on the phone' }).waitFor();
+    await app.event('unread', { total: 1 });
 
     await app.page.goto(server.origin);
     assert.equal(await app.page.locator('#login').count(), 1);

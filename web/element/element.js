@@ -92,11 +92,9 @@ export class HongyanChat extends Additions {
     began: (run) => this.#began(run),
     ready: (run, user) => this.#ready(run, user),
     resumed: (run) => this.#loader.enterRooms(run),
-    ended: () => this.#ended(),
     stateChanged: (state) => this.#emit('state', { state }),
     failed: (failure) => this.#report(failure),
     pushFailed: (e) => this.#pushFailed(e),
-    counted: (total) => this.#count(total),
     missed: (run, message) => this.#loader.announce(run, message),
     draw: () => this.#draw(),
     updateSoon: () => this.#updateSoon(),
@@ -121,11 +119,11 @@ export class HongyanChat extends Additions {
 
   /** The key of the only conversation that the element shows; '': it shows the list of all. */
   #only = '';
-  /** The key of the open conversation; '': none. */
+  /** The key of the conversation in the last event `conversation`. */
   #open = '';
   /** The newest call of `open`, while it runs. @type {{key: string} | null} */
   #opening = null;
-  /** null: not known yet. @type {number | null} */
+  /** As in the last event `unread`; null: not known yet. @type {number | null} */
   #unread = null;
   #isExpanded = false;
   #isOnScreen = false;
@@ -479,7 +477,7 @@ export class HongyanChat extends Additions {
   }
 
   #remember() {
-    const open = this.#recalled ?? { key: this.#open, user: this.user ?? '' };
+    const open = this.#recalled ?? { key: this.#run?.open ?? '', user: this.user ?? '' };
     remember(this, this.#isExpanded ? open : null);
   }
 
@@ -512,7 +510,7 @@ export class HongyanChat extends Additions {
     if (hasMoved) this.#loader.enterRooms(run);
 
     const isAll = this.getAttribute('count') === 'all';
-    if (run.who) run.counter.follow({ only: this.#only, isAll, isShown: this.#isShown });
+    run.counter.follow({ only: this.#only, isAll, isShown: this.#isShown, hasSession: Boolean(run.who) });
   }
 
   // ---- what happens in a run ----
@@ -530,6 +528,9 @@ export class HongyanChat extends Additions {
     link.addEventListener('message', ({ detail }) => {
       if (!detail.status) this.#emit('message', detail);
     });
+    link.addEventListener('renewed', () => {
+      if (run.needsOtherToken) this.#loader.enterRooms(run);
+    });
     watchInvitations(link, (record) => this.#loader.ring(run, record));
     // A message of an earlier page was refused. Load the chat, because only the chat can give its text back.
     link.addEventListener('unsent', () => this.#chat().catch(() => {}));
@@ -545,12 +546,6 @@ export class HongyanChat extends Additions {
     this.#emit('ready', { user });
   }
 
-  #ended() {
-    this.#open = '';
-    if (this.#unread) this.#count(0);
-    this.#unread = null;
-  }
-
   /** The chat goes on, so this is no failure. @param {unknown} e */
   #pushFailed(e) {
     this.#report({ code: 'push_failed', message: e instanceof Error ? `${code(e)}: ${e.message}` : '' });
@@ -564,18 +559,10 @@ export class HongyanChat extends Additions {
    */
   #drawn(run, unread, open) {
     if (unread !== null) run.counter.chatCounted(unread);
-    if (open === this.#open) return;
-    this.#open = open;
+    if (open === run.open) return;
+    run.open = open;
     this.#remember();
-    this.#emit('conversation', addressOf(open));
-  }
-
-  /** @param {number} total */
-  #count(total) {
-    if (total === this.#unread) return;
-    this.#unread = total;
-    this.#draw();
-    this.#emit('unread', { total });
+    this.#announce();
   }
 
   /** @param {boolean} expanded */
@@ -619,7 +606,7 @@ export class HongyanChat extends Additions {
     this.#shell.draw({
       ...noticeFor({
         hasSession: run !== null,
-        chat: run?.isWithheld ? undefined : run?.chat,
+        chat: this.#shownRun?.chat,
         hasFailed: this.#runs.hasFailed,
         isOffline: this.#runs.isOffline,
         sessionFailure: this.#runs.failure,
@@ -631,12 +618,31 @@ export class HongyanChat extends Additions {
       isFloating: this.#isFloating,
       isFullScreen: this.#isFloating && this.#isShown && this.isConnected && isPhone(),
       isExpanded: this.#isExpanded,
-      unread: this.unread,
+      unread: this.#shownRun?.unread ?? 0,
       hasCall: run?.hasCall === true,
     });
     run?.chat?.ui.measure();
     for (const resume of this.#waiting.splice(0)) resume();
     this.#navigated();
+    this.#announce();
+  }
+
+  /** The run, unless its stored chat has to stay hidden. */
+  get #shownRun() {
+    return this.#run?.isWithheld ? null : this.#run;
+  }
+
+  /** Emits `unread` and `conversation` if they differ from what is shown. Their listeners can change that again. */
+  #announce() {
+    const total = this.#shownRun?.unread ?? null;
+    const isDue = total === null ? this.unread !== 0 : total !== this.#unread;
+    this.#unread = total;
+    if (isDue) this.#emit('unread', { total: this.unread });
+
+    const open = this.#shownRun?.open ?? '';
+    if (open === this.#open) return;
+    this.#open = open;
+    this.#emit('conversation', addressOf(open));
   }
 
   /** Whether the user sees something that `back` closes. */

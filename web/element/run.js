@@ -29,6 +29,10 @@ export class Run {
   faultCause = '';
   /** Whether a call rings or runs. */
   hasCall = false;
+  /** The key of the open conversation; '': none. */
+  open = '';
+  /** The number of unread messages; null: not known yet. @type {number | null} */
+  unread = null;
 
   #ended = new AbortController();
   /** Aborts when the run ends. */
@@ -41,14 +45,22 @@ export class Run {
   /**
    * @param {import('./session.js').Session} session
    * @param {string | null} offlineUser the value of that property. Another value begins a new run
-   * @param {Omit<ConstructorParameters<typeof UnreadCounter>[2], 'hasChat'>} listeners of the unread counter
+   * @param {{recounted(): void, missed(message: import('./types.js').Message): void}} listeners of the unread counter
    */
-  constructor(session, offlineUser, listeners) {
+  constructor(session, offlineUser, { recounted, missed }) {
     this.session = session;
     this.offlineUser = offlineUser;
     this.offline = new Offline(session.link.url);
     this.prefetch = new Prefetch(session.link);
-    this.counter = new UnreadCounter(session.link, this.signal, { ...listeners, hasChat: () => Boolean(this.loading) });
+    this.counter = new UnreadCounter(session.link, this.signal, {
+      counted: (total) => {
+        if (total === this.unread) return;
+        this.unread = total;
+        recounted();
+      },
+      missed,
+      hasChat: () => Boolean(this.loading),
+    });
   }
 
   get hasEnded() {
@@ -68,6 +80,11 @@ export class Run {
   /** The stored messages of a refused user stay hidden until the node accepts a token. */
   get isWithheld() {
     return !this.who && this.offline.record?.isRefused === true;
+  }
+
+  /** Whether the only conversation is a chatroom that has refused the user because of the token's rights. */
+  get needsOtherToken() {
+    return this.fault?.code === 'room_failed' && ['out_of_scope', 'policy_create_rooms'].includes(this.faultCause);
   }
 
   /** The session has connected for the first time. Returns the user's account. @param {Who} who */

@@ -26,11 +26,9 @@ import { warn } from './warn.js';
  * @property {(run: Run) => void} began it has not connected yet
  * @property {(run: Run, user: string) => void} ready it has connected for the first time
  * @property {(run: Run) => void} resumed it has connected again, or the user wants its chatrooms to be tried again
- * @property {() => void} ended
  * @property {(state: State) => void} stateChanged
  * @property {(failure: Failure) => void} failed
  * @property {(e: unknown) => void} pushFailed
- * @property {(total: number) => void} counted the unread messages
  * @property {(run: Run, message: import('./types.js').Message) => void} missed it has arrived while there was no chat
  * @property {() => void} draw
  * @property {() => void} updateSoon has the element call `update` after the current task's code
@@ -223,7 +221,7 @@ export class Runs {
     );
     /** @type {Run} */
     const run = new Run(session, this.deviceUser.offlineUser, {
-      counted: (total) => this.#owner.counted(total),
+      recounted: () => this.#owner.draw(),
       missed: (message) => this.#owner.missed(run, message),
     });
 
@@ -290,7 +288,6 @@ export class Runs {
     const run = this.current;
     this.current = this.failure = null;
     run?.end();
-    this.#owner.ended();
     this.#changed('idle', null);
   }
 

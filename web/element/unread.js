@@ -27,6 +27,7 @@ const EVENTS = /** @type {const} */ ([
  * @property {string} only key of the element's only conversation, or ''
  * @property {boolean} isAll the other conversations count, too
  * @property {boolean} isShown the chat is loaded, and counts by itself
+ * @property {boolean} hasSession false: there is at most the chat that the device has stored
  *
  * @typedef {object} Owner
  * @property {(total: number) => void} counted
@@ -39,7 +40,7 @@ export class UnreadCounter {
   #wanted = null;
   /**
    * What the node is asked for: the key of one conversation; '': the total of all that are not muted; null: nothing,
-   * because the chat's count applies or nothing is wanted.
+   * because the chat's count applies, nothing is wanted, or there is no session.
    * @type {string | null}
    */
   #key = null;
@@ -69,13 +70,14 @@ export class UnreadCounter {
   follow(wanted) {
     this.#wanted = wanted;
     const key = wanted && this.#keyFor(wanted);
-    const isOther = key !== this.#key;
-    this.#key = key;
+    const asked = wanted?.hasSession ? key : null;
+    const isOther = asked !== this.#key;
+    this.#key = asked;
     if (wanted && key === null && this.#chatTotal !== undefined) this.owner.counted(this.#chatTotal);
     else if (isOther) this.#count();
   }
 
-  /** The value for `#key`. @param {Wanted} wanted */
+  /** The value for `#key` in a session. @param {Wanted} wanted */
   #keyFor({ only, isAll, isShown }) {
     if (only && isAll) return '';
     return isShown || this.#chatTotal !== undefined ? null : only;

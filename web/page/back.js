@@ -8,11 +8,15 @@
 
 import { layersOf } from '../chat/layers.js';
 
+/** How long a reload waits for a move through the history, ms. */
+const PATIENCE = 2500;
+
 export class Back {
   /** Resolves when the history has gone back to where it belongs. @type {Promise<void>} */
-  settled = Promise.resolve();
-  /** Resolves `settled`. It is set while this class moves through the history. @type {(() => void) | null} */
+  #settled = Promise.resolve();
+  /** Resolves `#settled`. It is set while this class moves through the history. @type {(() => void) | null} */
   #arrived = null;
+  #isReloading = false;
 
   /** @param {import('../view/ui.js').Ui} ui @param {() => import('../chat/assembly.js').Page | null} page */
   constructor(ui, page) {
@@ -21,6 +25,16 @@ export class Back {
     // One layer often replaces another. Waiting for the next task leaves the history alone in that case.
     ui.addEventListener('layout', () => setTimeout(() => this.#follow()));
     addEventListener('popstate', () => this.#moved());
+  }
+
+  /**
+   * Reloads a page whose session has ended. Its layers close meanwhile, such as that of a call, and going back for them
+   * would cancel the reload.
+   */
+  async reload() {
+    this.#isReloading = true;
+    await Promise.race([this.#settled, new Promise((resolve) => setTimeout(resolve, PATIENCE))]);
+    location.reload();
   }
 
   get #layers() {
@@ -34,10 +48,10 @@ export class Back {
 
   /** Adds entries, or goes back, until the history has one for each layer. */
   #follow() {
-    if (this.#arrived) return;
+    if (this.#arrived || this.#isReloading) return;
     for (let layers = this.#entries + 1; layers <= this.#layers; layers++) history.pushState({ layers }, '');
     if (this.#entries <= this.#layers) return;
-    this.settled = new Promise((resolve) => (this.#arrived = resolve));
+    this.#settled = new Promise((resolve) => (this.#arrived = resolve));
     history.go(this.#layers - this.#entries);
   }
 
