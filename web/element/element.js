@@ -495,7 +495,7 @@ export class HongyanChat extends Additions {
 
   /** Passes the attributes and properties on to the session and the chat. @param {Run} run */
   #updateRun(run) {
-    run.session.link.driver.keepPush(this.#keepsPush);
+    run.session.link.keepPush(this.#keepsPush);
     if (this.#isShown) parts.element().catch(() => {}); // while the session begins
     // Only the chat keeps the snapshot up to date, so a closed one is loaded for it.
     const isNeededForPush = run.who && !run.loading && this.#runs.push.needsChat(run.session.link.url);

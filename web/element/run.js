@@ -2,7 +2,7 @@
  * A *run* is one user's session in a `<hongyan-chat>`, with its chat and all else that ends with that session.
  */
 
-import { identityOf } from '../../sdk/js/token.js';
+import { identityOf } from '../../sdk/js/host/values.js';
 import { accountOf } from './account.js';
 import { Offline } from './device/offline.js';
 import { Prefetch } from './prefetch.js';

@@ -5,8 +5,8 @@
  * A *failure* is why there is no session. The *owner* is the element, and the *page* is the site that embeds it.
  */
 
-import { nodeUrl } from '../../sdk/js/link.js';
-import { identityOf } from '../../sdk/js/token.js';
+import { nodeUrl } from '../../sdk/js/host/link.js';
+import { identityOf } from '../../sdk/js/host/values.js';
 import { isSupported } from '../page/browsers.js';
 import { Visibility } from '../base/visibility.js';
 import { DeviceUser } from './device/device-user.js';
@@ -185,7 +185,7 @@ export class Runs {
       this.current = this.#newRun();
       this.failure = null;
       const { session } = this.current;
-      session.link.driver.keepPush(this.#owner.keepsPush());
+      session.link.keepPush(this.#owner.keepsPush());
       if (stored) session.expect((this.current.account = stored));
       if (canConnect) session.connect(token);
       else this.#changed('waiting', null);

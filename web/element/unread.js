@@ -52,7 +52,7 @@ export class UnreadCounter {
   /** The newest message of another user since the last answer. @type {Message | undefined} */
   #arrived;
 
-  /** @param {import('../../sdk/js/link.js').Link} link @param {AbortSignal} signal @param {Owner} owner */
+  /** @param {import('../../sdk/js/host/link.js').Link} link @param {AbortSignal} signal @param {Owner} owner */
   constructor(link, signal, owner) {
     this.link = link;
     this.owner = owner;
@@ -118,7 +118,7 @@ export class UnreadCounter {
 
     const request = key ? { t: 'conversation', kind, target, preview: true } : { t: 'unread', muted: false };
     // After a lost connection, the event `live` leads to the next attempt.
-    const answer = await this.link.driver.request(request).catch(() => null);
+    const answer = await this.link.request(request).catch(() => null);
     if (answer && key === this.#key) this.#answered((answer.conversation ?? answer).unread ?? 0);
   }
 
