@@ -348,7 +348,7 @@ export class Actions {
   /** Drops what the user has not sent to a conversation, and closes it. @param {string} key @param {() => Promise<unknown>} remove removes it from the list */
   async #discard(key, remove) {
     const { page, store } = this;
-    for (const item of page.uploads.unsent(key)) page.uploads.drop(item);
+    page.uploads.discard(key);
     const wasOpen = store.open === key;
     page.memory.setDraft(key, '');
     await this.#change(remove());
@@ -362,6 +362,7 @@ export class Actions {
     if (c.kind === KIND.room) return this.#leave(c);
     const wasOpen = this.store.open === key;
     this.page.memory.setDraft(key, '');
+    this.page.uploads.discardFailed(key);
     await this.#change(this.chat.settings.removeConversation(key).then(() => this.ui.toast(this.ui.t('list.removed'))));
     if (wasOpen && !this.store.open) this.page.navigation.close();
   }

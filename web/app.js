@@ -168,7 +168,7 @@ function forgetData(account) {
   const keeping = keepingOf(account);
   forgetStored(keeping);
   // After a login by name, other tabs can still be the same user.
-  if (user && !dev) forgetUnsent(home(), { user, app: appOf(token), scope: '' }, keeping.tab);
+  if (user && !dev) forgetUnsent(home(), { user, app: appOf(token), scope: keeping.owner ?? '' }, keeping.tab);
 }
 
 /** An installed page has no address bar, so its field also takes the link of an invitation or of another device. @param {string} text */
@@ -351,7 +351,7 @@ async function logOut(error = '') {
   const account = current;
   // After a logout in another tab, there is nothing to explain.
   if (error && account && savedLogin()?.token === account.token) leaveNotice(notice(account, error));
-  page?.uploads.discard();
+  page?.queue.clear();
   if (account) forget(account);
   current = null;
   const ending = Promise.all([stop({ logout: true }), account && signOut(account)]);

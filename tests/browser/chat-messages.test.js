@@ -48,12 +48,12 @@ describe('the chat page', () => {
     await una.say('Or a tandem');
     await una.marked('Or a tandem', 'Not sent');
     await una.page.reload();
-    await una.page.locator('#subject-title', { hasText: 'Only for some members' }).waitFor();
-    assert.equal(await una.page.inputValue('#input'), 'Or a tandem');
-    await una.say('Or a scooter');
+    await una.marked('Or a tandem', 'Not sent');
+    await Person.server.api('sensitiveword/delete', { word: 'tandem' });
+    await una.message('Or a tandem').getByRole('button', { name: 'Try again' }).click();
     await una.say('Hello all');
     await until(() => [vic, wes].every((one) => one.texts().includes('Hello all')), 'both have the last message');
-    assert.deepEqual(vic.texts().filter(Boolean), ['Good idea', 'A red one', 'Or a scooter', 'Hello all']);
+    assert.deepEqual(vic.texts().filter(Boolean), ['Good idea', 'A red one', 'Or a tandem', 'Hello all']);
     assert.deepEqual(wes.texts().filter(Boolean), ['Hello all']);
     assert.ok(wes.texts().length <= 2, 'only the message to all has a typing indicator');
     await una.leave();

@@ -89,6 +89,29 @@ describe('the text field', () => {
     await cy.leave();
   });
 
+  it('keeps a correction, and the draft under it, in another chat and through a reload', async () => {
+    const eve = await Person.login('Writing-eve');
+    const field = eve.page.locator('#input');
+    const holds = (words) => until(async () => (await field.inputValue()) === words, `the field has "${words}"`);
+    await eve.begin('writing-fay');
+    await eve.say('at six');
+    await eve.marked('at six', 'Sent');
+    await field.fill('a draft');
+    await act(eve.message('at six'), 'Edit');
+    await field.fill('at seven');
+
+    await eve.begin('writing-gus');
+    await holds('');
+    await eve.open('writing-fay');
+    await holds('at seven');
+    await eve.page.reload();
+    await holds('at seven');
+    await field.press('Enter');
+    await eve.message('at seven').getByText('edited').waitFor();
+    await holds('a draft');
+    await eve.leave();
+  });
+
   it('has the same draft in all tabs, and none after one of them has sent it', async () => {
     const di = await Person.arrive('writing-di', {});
     const login = JSON.stringify({ token: await Person.server.token('writing-di') });

@@ -162,11 +162,33 @@ describe('uploads', () => {
 
     const [copy] = await Promise.all([page.waitForEvent('popup'), page.evaluate(() => void open(location.href))]);
     await copy.locator('#input').waitFor();
-    const hasList = () => copy.evaluate(() => Object.keys(sessionStorage).some((key) => key.includes('uploads')));
+    const hasList = () => copy.evaluate(() => Object.keys(localStorage).some((key) => key.includes('queue')));
     assert.ok(await hasList());
     await waiting[0].continue();
     await until(async () => received.length === 1 && !(await hasList()), 'the copy knows that the upload has ended');
     assert.equal(await copy.getByText('The upload was interrupted').count(), 0);
+  });
+
+  it('another tab sends the photo and the texts of a closed one', async (t) => {
+    const { visitor, page, received } = await chatOf(t, 'ida');
+    const [other] = await Promise.all([page.waitForEvent('popup'), page.evaluate(() => void open(location.href))]);
+    await other.locator('#input').waitFor();
+    await page.route(UPLOADS, () => {}); // never answered
+    await page.evaluate(takePhotos, { count: 1, width: 400, height: 300, quality: 0.8 });
+    await pastePhotos(page);
+    const warns = () => !dispatchEvent(new Event('beforeunload', { cancelable: true }));
+    assert.ok(await page.evaluate(warns), 'the chosen photo is not stored yet');
+    await confirm(page);
+    await page.getByRole('progressbar').waitFor();
+    for (const words of ['one', 'two']) await visitor.say(words);
+    await visitor.message('two').waitFor();
+
+    await page.close();
+    await until(() => received.length === 3, 'the photo and the texts');
+    assert.deepEqual(
+      received.map(({ imageUri, content }) => (imageUri ? 'photo' : content)),
+      ['photo', 'one', 'two'],
+    );
   });
 
   it('the first photo can be chosen without a connection', async (t) => {

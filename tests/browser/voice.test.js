@@ -22,7 +22,7 @@ describe('voice', () => {
     await ann.leave();
   });
 
-  it('a recording is sent after the user has left its chat, and after the connection has returned', async (t) => {
+  it('a recording is sent after the user has left its chat, after the connection has returned, and after a reload', async (t) => {
     const gus = await Person.login('Gus', PHONE);
     const { page } = gus;
     await gus.begin('hal');
@@ -78,6 +78,11 @@ describe('voice', () => {
     await record();
     await page.context().setOffline(false);
     await received(2);
+
+    await page.evaluate(() => void (window.fetch = () => new Promise(() => {})));
+    await record();
+    await page.reload();
+    await received(3);
     await gus.leave();
   });
 });

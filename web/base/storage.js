@@ -42,6 +42,15 @@ export class SafeStorage {
     }
   }
 
+  /** Not available in a `part`. */
+  keys() {
+    try {
+      return [...new Set([...Object.keys(this.#open()), ...this.#memory.keys()])];
+    } catch {
+      return [...this.#memory.keys()];
+    }
+  }
+
   /** A part of this storage, whose keys end with a suffix. @param {string} suffix */
   part(suffix) {
     return new SafeStorage(() => ({

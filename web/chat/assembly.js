@@ -10,6 +10,7 @@ import { Visibility } from '../base/visibility.js';
 import { KIND, parseKey } from '../model/conversation.js';
 import { Rights } from '../model/rights.js';
 import { Store } from '../model/store.js';
+import { parts } from '../parts.js';
 import { Alerts } from '../service/alerts.js';
 import { Changes } from '../service/changes.js';
 import { Connection, ping } from '../service/connection.js';
@@ -19,6 +20,7 @@ import { messaging } from '../service/messaging.js';
 import { Names } from '../service/names.js';
 import { Presence } from '../service/presence.js';
 import { Profile } from '../service/profile.js';
+import { Queue } from '../service/queue.js';
 import { Rooms } from '../service/rooms.js';
 import { Search } from '../service/search.js';
 import { Sync } from '../service/sync.js';
@@ -91,10 +93,18 @@ export class Page {
     this.names = new Names(client, store, host.supply);
     this.groups = new Groups(client, store, this.names);
     this.rooms = new Rooms(client, store, host.keeping.tab);
-    this.unconfirmed = new Unconfirmed(this.chat.sending, store, host.keeping.tab);
+    this.queue = new Queue(host.keeping, store);
+    this.unconfirmed = new Unconfirmed(client, this.chat.sending, this.queue);
     this.memory = new Memory(store, host.keeping);
     this.connection = new Connection(client, () => ping(client.node?.url || client.url));
-    this.uploads = new Uploads(client, store, this.chat.sending, this.connection, host.renew);
+    this.uploads = new Uploads(client, store, this.chat.sending, this.connection, this.queue, {
+      encode: async (samples, taken, signal) => (await parts.recorder()).encode(ui, samples, taken, signal),
+      askAgain: (isRecording) => ui.byId(isRecording ? 'record' : 'attach', HTMLElement).click(),
+      shows: (key) => !store.only || key === store.only,
+      // The element tells the SDK whom it expects.
+      firstSession: ui.isPage ? host.connected : undefined,
+      renew: host.renew,
+    });
     this.alerts = new Alerts(client, ui, host.notifying, this.visibility);
     this.presence = new Presence(client, store);
     this.profile = new Profile(client, store, this.uploads);
@@ -201,7 +211,7 @@ export class Page {
 
   /** @param {() => void} shown */
   #show(shown) {
-    const { ui, host, store, navigation } = this;
+    const { ui, store, navigation } = this;
     this.#isShown = true;
     ui.frame.prepend(this.root);
     this.#createViews();
@@ -218,8 +228,7 @@ export class Page {
     navigation.openWanted();
 
     this.client.pending().then((messages) => messages.forEach((message) => this.chat.sending.follow(message)));
-    ui.attempt(this.unconfirmed.resume());
-    this.uploads.resume(host.keeping, () => ui.byId('attach', HTMLElement).click());
+    this.queue.start([this.unconfirmed, this.uploads]);
   }
 
   #createViews() {
@@ -278,7 +287,6 @@ export class Page {
     if (!this.#isShown) return;
 
     if (parseKey(old).kind === KIND.room) leaveWhenSent(this, old);
-    else this.memory.keepUnsent(old);
     this.ui.closeAll();
     navigation.leave();
     if (navigation.wanted === old) navigation.wanted = '';
@@ -297,10 +305,10 @@ export class Page {
   /** Ends the timers and uploads. The session belongs to the host. */
   stop() {
     this.#isStopped = true;
-    this.memory.keepUnsent();
     this.memory.stop();
     for (const feature of this.features) feature.stop?.();
     for (const service of [this.sync, this.presence, this.changes, this.uploads, this.chat, this.rooms]) service.stop();
+    this.queue.stop(); // after the uploads, which store their last state
     this.alerts.withdraw(() => true);
   }
 }

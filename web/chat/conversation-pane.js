@@ -12,6 +12,7 @@ import { openMenu } from '../view/menu.js';
 import { preloadNear } from '../view/preload.js';
 import { thumbnailOf } from '../view/preview.js';
 import { ThreadView } from '../view/thread.js';
+import { sendEdit } from './edits.js';
 import { messageActions } from './message-actions.js';
 
 /**
@@ -76,7 +77,8 @@ export function conversationPane(needs) {
 }
 
 /** @param {Needs} needs @param {ThreadView} thread @param {SlowMode} slowMode */
-function composerOf({ ui, store, navigation, actions, chat, uploads, memory, groups }, thread, slowMode) {
+function composerOf(needs, thread, slowMode) {
+  const { ui, store, navigation, actions, chat, uploads, memory, groups } = needs;
   return new Composer(ui, {
     send(type, content, options) {
       thread.follow();
@@ -100,6 +102,10 @@ function composerOf({ ui, store, navigation, actions, chat, uploads, memory, gro
     editLast: () => thread.editLast(),
     reply: (key) => memory.reply(key),
     keepReply: (key, reply) => memory.setReply(key, reply),
+    openEdit: (key) => memory.openEdit(key),
+    keepOpenEdit: (key, id) => memory.setOpenEdit(key, id),
+    keepEdit: (id, edit) => memory.setEdit(id, edit),
+    edit: (message, typed, content) => sendEdit(needs, message, typed, content),
     thumbnail(key, id) {
       const item = store.threads.get(key)?.items.find((one) => id && one.id === id);
       return item ? thumbnailOf(ui, item, store.people) : '';

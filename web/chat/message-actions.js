@@ -3,20 +3,17 @@
  * it.
  */
 
-import { code } from '../base/errors.js';
+import { beginEdit } from './edits.js';
 import { forward } from './forward.js';
 import { isHidden } from '../model/blocked.js';
 import { describe } from '../model/content.js';
 import { keyOf } from '../model/conversation.js';
-import { objectOf } from '../model/fields.js';
-import { findMentions, mentionedUsers } from '../model/mentions.js';
 import { canWrite } from '../model/permission.js';
-import { audienceOf, referenceTo, textOf } from '../model/replies.js';
+import { audienceOf, referenceTo } from '../model/replies.js';
 import { messageEntries } from './moderation.js';
 import { parts } from '../parts.js';
 import { sameEmoji } from '../../sdk/js/amendments.js';
 import { confirm } from '../view/dialogs.js';
-import { mentionable } from '../view/formatted.js';
 import { pictureSource } from '../view/media.js';
 import { player } from '../view/media/player.js';
 import { previewIn } from '../view/preview.js';
@@ -25,8 +22,8 @@ import { previewIn } from '../view/preview.js';
 
 /** @param {import('./assembly.js').Page} page @returns {import('../view/thread/types.js').MessageActions} */
 export function messageActions(page) {
-  const { ui, client, store, chat, uploads, actions, unconfirmed } = page;
-  const { t, toast, explain } = ui;
+  const { ui, store, uploads, actions, unconfirmed } = page;
+  const { t } = ui;
   const previewOf = (/** @type {Item} */ item) => previewIn(ui, item, store.people);
 
   /** What the user can do with the pin of a message; '': nothing. */
@@ -35,50 +32,6 @@ export function messageActions(page) {
     if (!group?.can.edit || item.to_users?.length) return '';
     return group.pins.some(({ id }) => id === item.id) ? 'unpin' : 'pin';
   };
-
-  /**
-   * The texts of refused edits, by message id, for messages that went to only some members (`to_users`). Such a text
-   * must not become a draft, which would go to all members.
-   * @type {Map<string, {content: string}>}
-   */
-  const refusedEdits = new Map();
-
-  /** Puts a message into the text field for editing. `send` runs when the user confirms the edit. @param {Item} item */
-  function edit(item) {
-    const typed = { ...item, content: refusedEdits.get(item.id) ?? item.content };
-    const text = textOf(typed) ?? '';
-    const mentioned = mentionedUsers(typed.content);
-    const mentionsOf = (/** @type {unknown} */ content) => String([...mentionedUsers(content)].sort());
-
-    page.views.composer?.about({
-      title: t('edit.title'),
-      preview: previewOf(item),
-      fields: { ...objectOf(item.content), mentionedInfo: undefined },
-      text,
-      mentions: findMentions(text, mentionable(ui, mentioned, store.people)),
-      alerts: mentioned.filter((id) => id === describe(item).quote?.from),
-      options: audienceOf(item, store.people.me.id),
-      send(content) {
-        refusedEdits.delete(item.id);
-        if (content.content === textOf(item) && mentionsOf(content) === mentionsOf(item.content)) return;
-        unconfirmed.addChange(item, 'edit', client.edit(item, content)).catch((e) => {
-          toast(explain(e));
-          chat.permissions.refused(keyOf(item.kind, item.target), e);
-          keepEdit(item, content);
-        });
-      },
-    });
-  }
-
-  /** Gives the text of a refused edit back to the user. @param {Item} item @param {{content: string}} content */
-  function keepEdit(item, content) {
-    const c = actions.conversation(keyOf(item.kind, item.target));
-    if (item.to_users?.length) {
-      refusedEdits.set(item.id, content);
-      if (store.open === c.key && !page.views.composer?.isEditing) edit(item);
-    } else if (store.open === c.key) page.views.composer?.insert(content.content);
-    else page.memory.setDraft(c.key, [c.draft, content.content].filter(Boolean).join('\n'));
-  }
 
   /** @param {Item} item */
   function reply(item) {
@@ -98,10 +51,7 @@ export function messageActions(page) {
     const isOn = item.reactions?.some(
       (reaction) => sameEmoji(reaction.emoji, emoji) && reaction.users.includes(store.people.me.id),
     );
-    unconfirmed.addChange(item, 'react', client.react(item, emoji, !isOn)).catch((e) => {
-      toast(code(e) === 'full' ? t('reactions.full') : explain(e));
-      chat.permissions.refused(keyOf(item.kind, item.target), e);
-    });
+    unconfirmed.change({ change: 'react', message: item, emoji, isOn: !isOn });
   }
 
   return {
@@ -122,7 +72,7 @@ export function messageActions(page) {
     pinning,
     pin: (item) => page.contacts.loaded?.pin(item, pinning(item) === 'pin'),
     reactors: (item) => actions.reactors(item),
-    recall: (item) => ui.attempt(unconfirmed.recall(item)),
+    recall: (item) => unconfirmed.change({ change: 'recall', message: item }),
     waiting: (item) => unconfirmed.changeOf(item),
     retry: (item) => uploads.retry(item),
     drop: (item) => uploads.drop(item),
@@ -132,11 +82,11 @@ export function messageActions(page) {
       page.views.composer?.focus();
     },
     reply,
-    edit,
+    edit: (item) => beginEdit(page, item),
     react,
     async remove(item) {
       if (!(await confirm(ui, t('message.delete.confirm'), t('message.delete')))) return;
-      ui.attempt(unconfirmed.addChange(item, 'remove', client.deleteForMe(item)));
+      unconfirmed.change({ change: 'remove', message: item });
     },
     forward: (item) =>
       actions.withDialogs(({ forwardTo }) =>

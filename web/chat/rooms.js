@@ -50,7 +50,6 @@ async function enterAgain(page, target) {
 export function followRooms(page) {
   const { rooms } = page;
   const detailOf = (/** @type {Event} */ e) => /** @type {CustomEvent} */ (e).detail;
-  rooms.addEventListener('ending', () => page.memory.keepUnsent());
   rooms.addEventListener('end', (e) => ended(page, detailOf(e).target, detailOf(e).reason));
   rooms.bans.addEventListener('changed', (e) => ended(page, detailOf(e), 'banned'));
   // The user has not asked for this attempt, so its failure needs no notice.
@@ -65,7 +64,7 @@ export function followRooms(page) {
  * @param {string} key
  */
 export function leaveWhenSent(page, key) {
-  const { store, memory, rooms, ui } = page;
+  const { store, rooms, ui } = page;
 
   function check() {
     const isWanted = key === page.store.only;
@@ -74,7 +73,6 @@ export function leaveWhenSent(page, key) {
 
     store.removeEventListener('change', check);
     if (isWanted) return;
-    memory.keepUnsent(key);
     rooms.leave(parseKey(key).target).catch(() => {});
   }
 

@@ -2,13 +2,15 @@
  * Keeps what the user has written but not sent, across tabs and pages, and warns before the page loses any of it.
  */
 
+import { code } from '../base/errors.js';
 import { listen } from '../base/events.js';
-import { KIND } from '../model/conversation.js';
+import { keyOf, KIND } from '../model/conversation.js';
 import { shareDrafts } from '../service/shared-drafts.js';
+import { returnEdit } from './edits.js';
 
 /**
  * @param {import('./assembly.js').Needs<'ui' | 'host' | 'client' | 'store' | 'views' | 'visibility' | 'chat' | 'memory'
- *   | 'uploads' | 'unconfirmed' | 'connection' | 'names'>} needs
+ *   | 'uploads' | 'unconfirmed' | 'connection' | 'names' | 'actions'>} needs
  * @returns {import('./features.js').Feature}
  */
 export function unsent(needs) {
@@ -24,11 +26,12 @@ export function unsent(needs) {
     ui.toast(ui.t('unsent', { name: store.people.peer({ kind, target }).name, why: ui.explain(error) }));
   });
 
-  /** Stores what the end of the page would lose. */
-  function keep() {
-    memory.keepUnsent();
-    memory.saveSnapshot();
-  }
+  listen(unconfirmed, 'refused', ({ request, error }) => {
+    const { change, message } = request;
+    ui.toast(change === 'react' && code(error) === 'full' ? ui.t('reactions.full') : ui.explain(error));
+    if (change === 'edit' || change === 'react') chat.permissions.refused(keyOf(message.kind, message.target), error);
+    if (change === 'edit') returnEdit(needs, message, request.typed);
+  });
 
   return {
     start() {
@@ -37,7 +40,7 @@ export function unsent(needs) {
         onRemoteChange: (key) => views.composer?.draftChanged(key, store.conversations.get(key)?.draft ?? ''),
         signal,
       });
-      addEventListener('pagehide', keep, { signal });
+      addEventListener('pagehide', () => memory.saveSnapshot(), { signal });
       // A hidden app can be killed without `pagehide`.
       listen(visibility, 'visibilitychange', () => visibility.isHidden && memory.saveSnapshot(), signal);
     },
@@ -48,7 +51,7 @@ export function unsent(needs) {
     },
 
     isBusy() {
-      if (uploads.busy || !unconfirmed.isEmpty) return true;
+      if (uploads.busy || !unconfirmed.isEmpty || views.composer?.isBusy) return true;
 
       const isOffline = connection.lost || client.state !== 'connected';
       const items = [...store.threads.values()].flatMap((thread) => thread.items);

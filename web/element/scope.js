@@ -2,8 +2,8 @@
  * The *scope* of a `<hongyan-chat>`: a suffix for its keys in the browser's storage.
  */
 
-import { entriesIn } from '../service/upload-list.js';
-import { session } from '../base/storage.js';
+import { entriesIn, listIn, RECALLS, UPLOADS } from '../service/stored.js';
+import { local, session } from '../base/storage.js';
 
 /**
  * Keeps the element's keys apart from those of the chat page, and of other users.
@@ -13,5 +13,8 @@ import { session } from '../base/storage.js';
  */
 export const scopeOf = (url, owner, user) => ` element ${url} ${encodeURIComponent(owner || user)}`;
 
-/** Whether an earlier chat in this tab has left files that can go on without the user. @param {string} scope */
-export const hasUploads = (scope) => entriesIn(session.part(scope)).some(({ error }) => !error);
+/** Whether an earlier chat has left something in the queue that can go on without the user. @param {string} scope */
+export function hasUploads(scope) {
+  const ofTab = [UPLOADS, RECALLS].flatMap((name) => listIn(session.part(scope), name));
+  return [...entriesIn(local, scope), ...ofTab].some(({ error }) => !error);
+}

@@ -126,15 +126,3 @@ export function audienceOf(m, me) {
   // An empty list would mean all members.
   return { to: others.length ? others : [me] };
 }
-
-/**
- * The members who are in all these audiences. An empty audience stands for all members. So if nobody is in all of them,
- * the result is the user alone.
- * @param {(string[] | undefined)[]} audiences
- * @param {string} me
- */
-export function commonAudience(audiences, me) {
-  const [first = [], ...others] = audiences.filter((to) => to?.length);
-  const common = first.filter((id) => others.every((to) => to?.includes(id)));
-  return common.length ? common : [me];
-}

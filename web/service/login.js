@@ -5,7 +5,7 @@
  * be two users.
  */
 
-import { expiryOf } from '../../sdk/js/token.js';
+import { appOf, expiryOf } from '../../sdk/js/token.js';
 import { local, session } from '../base/storage.js';
 
 const LOGIN = 'hongyan.login';
@@ -87,7 +87,7 @@ export function scoped(key) {
 const storageOf = (login) => (login.dev ? session : local);
 
 /** Where the chat of a login keeps its state. @param {Login} login @returns {import('./stored.js').Keeping} */
-export const keepingOf = (login) => ({ login: storageOf(login).part(scoped('')), isShared: !login.dev, tab: session, isValid: () => savedLogin()?.token === login.token, snapshot: true });
+export const keepingOf = (login) => ({ login: storageOf(login).part(scoped('')), isShared: !login.dev, tab: session, owner: scoped(`page ${appOf(login.token)}`), isValid: () => savedLogin()?.token === login.token, snapshot: true });
 
 /** @returns {Login | null} */
 export function savedLogin() {

@@ -2,12 +2,8 @@
  * What survives a reload: drafts and what they reply to, the open conversation, and a snapshot for a start without a
  * network.
  *
- * Terms:
- * - A message in a group can go to only some members, its *audience*. A reply to it is limited likewise, so the reply
- *   of a draft also decides who gets the text (`reply.options.to`).
- * - An *unsent* text is a message that a reload would lose, such as a refused one. `keepUnsent` puts it in front of the
- *   stored draft.
- * - A *foreign* draft is one that another tab has stored.
+ * A message in a group can go to only some members, its *audience*. A reply to it is limited likewise, so the reply of
+ * a draft also decides who gets the text (`reply.options.to`). An unfinished edit is stored beside the draft.
  *
  * Drafts and snapshot are in the storage `keeping.login`. On the chat page, that is `localStorage`, which all tabs
  * share (`keeping.isShared`), and a logout deletes them there. The same holds for the element `<hongyan-chat>`
@@ -16,9 +12,8 @@
  */
 
 import { hasMembers, KIND, parseKey } from '../model/conversation.js';
-import { commonAudience, textOf } from '../model/replies.js';
 import { restoreSnapshot, takeSnapshot } from '../model/snapshot.js';
-import { DRAFTS, MENTIONS, OPEN, REPLIES, SNAPSHOT } from './stored.js';
+import { DRAFTS, EDITS, MENTIONS, OPEN, REPLIES, SNAPSHOT } from './stored.js';
 
 /** @typedef {import('../view/composer.js').Subject} Subject */
 /** @typedef {{text: string, reply: Subject | null}} Draft */
@@ -46,21 +41,10 @@ export class Memory {
   /** True between `start` and `stop`, if the host keeps a snapshot. */
   #savesSnapshot = false;
   /**
-   * The keys of the conversations whose unsent texts `keepUnsent` has merged into the stored draft.
-   * @type {Set<string>}
-   */
-  #merged = new Set();
-  /**
    * What the drafts of this tab reply to. A reply decides who gets the text, so the two are stored together.
    * @type {Map<string, Subject | null>}
    */
   #replies = new Map();
-  /**
-   * By conversation: the text that this tab has last stored or restored, and the foreign draft that is a part of it. A
-   * stored text that differs comes from another tab.
-   * @type {Map<string, {text: string, foreign?: Draft}>}
-   */
-  #lastStored = new Map();
   /** Tells other tabs that the user has changed a draft here. @type {(change: DraftChange) => void} */
   announce = () => {};
 
@@ -92,86 +76,13 @@ export class Memory {
     const drafts = this.#read(DRAFTS);
     const replies = this.#read(REPLIES);
     for (const key of only ? [only] : Object.keys({ ...drafts, ...replies })) {
-      // The stored draft contains unsent texts that the thread still shows, so they would appear twice.
-      if (this.#merged.has(key) && this.#unsent(key).length) continue;
       // Another tab's reply must not change the audience of a group's draft that is open or limited in this tab.
       const isGroup = hasMembers(parseKey(key));
       if (isGroup && (key === this.store.open || this.reply(key)?.options?.to)) continue;
 
       this.#replies.set(key, usableReply(key, replies[key]));
-      if (!drafts[key]) continue;
-      const conversation = this.#create(key);
-      if (!conversation) continue;
-
-      const text = String(drafts[key]);
-      this.store.setDraft(key, text);
-      this.#lastStored.set(key, { text });
+      if (drafts[key] && this.#create(key)) this.store.setDraft(key, String(drafts[key]));
     }
-  }
-
-  /**
-   * The unsent texts of a conversation, which the SDK does not store for the next page: refused ones, those to a
-   * chatroom, and those that wait until the site has created their group.
-   * @param {string} key
-   */
-  #unsent(key) {
-    const items = this.store.threads.get(key)?.items ?? [];
-    const isVolatile = parseKey(key).kind === KIND.room || this.store.people.joining.has(key);
-    return items
-      .filter(({ state }) => state === 'failed' || (state === 'sending' && isVolatile))
-      .filter((item) => textOf(item) !== undefined);
-  }
-
-  /**
-   * Merges the unsent texts into the stored drafts, because the threads that show them are about to end.
-   * @param {string} [only] key of one conversation; default: all
-   */
-  keepUnsent(only = '') {
-    for (const c of this.store.conversations.values()) {
-      const { key } = c;
-      if (only && key !== only) continue;
-      const texts = this.#unsent(key);
-      // A text of an earlier page can be refused before the drafts are restored.
-      if (texts.length && !c.draft) this.restoreDrafts(key);
-      if (texts.length) this.#merged.add(key);
-      // Also without unsent texts: one that was merged earlier can have been sent or deleted since.
-      if (this.#merged.has(key)) this.#storeDraft(key, this.#toStore(key));
-    }
-  }
-
-  /**
-   * The draft to store for a conversation. After `keepUnsent`, it joins the unsent texts, this tab's draft and the
-   * foreign draft, in this order.
-   * @param {string} key
-   */
-  #toStore(key) {
-    const draft = this.store.conversations.get(key)?.draft ?? '';
-    if (!this.#merged.has(key)) return { text: draft, reply: this.reply(key) };
-
-    const items = this.#unsent(key);
-    const foreign = this.#foreignDraft(key);
-    const text = [...items.map(textOf), draft, foreign?.text].filter(Boolean).join('\n');
-    const reply = this.reply(key) ?? foreign?.reply ?? null;
-
-    // The joined text must not reach anybody whom one of its parts leaves out.
-    const audiences = [...items.map((item) => item.to_users), foreign?.reply?.options?.to];
-    if (!audiences.some((to) => to?.length)) return { text, reply, foreign };
-    const to = commonAudience([...audiences, reply?.options?.to], this.store.people.me.id);
-    // The reply carries the common audience. It retains its quote, or gets an empty one, and loses its title.
-    return { text, reply: { preview: '', fields: {}, ...reply, title: '', options: { to } }, foreign };
-  }
-
-  /**
-   * The draft that another tab has stored, unless this tab has restored it.
-   * @param {string} key
-   * @returns {Draft | undefined}
-   */
-  #foreignDraft(key) {
-    const text = this.#read(DRAFTS)[key];
-    if (!text) return undefined;
-    const last = this.#lastStored.get(key);
-    if (last && last.text === text) return last.foreign;
-    return { text: String(text), reply: usableReply(key, this.#read(REPLIES)[key]) };
   }
 
   /**
@@ -214,7 +125,6 @@ export class Memory {
 
     this.store.setDraft(key, after.text);
     this.#replies.set(key, after.reply);
-    this.#lastStored.set(key, { text: after.text });
     // A shared storage has this change already, or a later one.
     if (!this.keeping.isShared) {
       this.#storeDraft(key, after);
@@ -268,7 +178,7 @@ export class Memory {
     if (reply === this.reply(key)) return;
     const before = this.#draft(key);
     this.#replies.set(key, reply);
-    const draft = this.#toStore(key);
+    const draft = this.#draft(key);
     // A reply alone does not replace the text of another tab.
     if (draft.text || !this.#read(DRAFTS)[key]) this.#storeDraft(key, draft);
     this.#changed(key, before);
@@ -285,15 +195,34 @@ export class Memory {
     this.setReply(key, options?.to ? { title: '', preview: '', fields: {}, options } : null);
   }
 
-  /** @param {string} key @param {Draft & {foreign?: Draft}} draft */
-  #storeDraft(key, { text, reply, foreign }) {
-    this.#lastStored.set(key, { text, foreign });
+  /** The edit that is in the text field of a conversation. @param {string} key */
+  openEdit(key) {
+    return this.edit(this.#read(EDITS)[key]);
+  }
+
+  /** The unfinished edit of a message. @param {string} id @returns {Subject | null} */
+  edit(id) {
+    return this.#read(EDITS)[id] ?? null;
+  }
+
+  /** @param {string} id of a message @param {Subject | null} edit */
+  setEdit(id, edit) {
+    this.#set(EDITS, id, edit ?? undefined);
+  }
+
+  /** @param {string} key @param {string | undefined} id of the message whose edit is in the text field */
+  setOpenEdit(key, id) {
+    this.#set(EDITS, key, id);
+  }
+
+  /** @param {string} key @param {Draft} draft */
+  #storeDraft(key, { text, reply }) {
     this.#set(REPLIES, key, reply ?? undefined);
     this.#set(DRAFTS, key, text || undefined);
   }
 
   /**
-   * Stores the draft, the reply or the mentions of one conversation. It reads the other conversations from the storage
+   * Stores a value of one conversation or message. It reads the other conversations from the storage
    * first, because another tab can have changed them if the storage is shared.
    * @param {string} name
    * @param {string} key
@@ -308,9 +237,9 @@ export class Memory {
   }
 
   /**
-   * Each of the three names has a stored object `{ user, drafts }`. Despite its name, the field `drafts` has the
-   * replies or the mentions under those names.
-   * @param {string} name `DRAFTS`, `REPLIES` or `MENTIONS`
+   * Each name has a stored object `{ user, drafts }`. Despite its name, the field `drafts` has the
+   * replies, the mentions or the edits under those names.
+   * @param {string} name `DRAFTS`, `REPLIES`, `MENTIONS` or `EDITS`
    * @returns {Record<string, any>} what is stored for this user, by conversation
    */
   #read(name) {

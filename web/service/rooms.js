@@ -103,7 +103,6 @@ export class Rooms extends EventTarget {
 
   /** The server has closed the room or removed the user. @param {string} target @param {string} reason */
   async #ended(target, reason) {
-    this.dispatchEvent(new Event('ending'));
     this.store.removeConversation(keyOf(KIND.room, target));
     if (reason === 'banned') await this.bans.follow(target);
     else this.#store(target, false);

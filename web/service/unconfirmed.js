@@ -1,20 +1,29 @@
 /**
  * The changes that the user has asked for and the node has not confirmed yet, such as a recall without a connection.
  *
- * The SDK keeps such requests only in memory. So the page warns before it is left, and the tab stores the recalls for
- * its next page.
+ * The SDK keeps such requests only in memory. So the page warns before it is left, and the changes of messages are
+ * entries of the durable queue (queue.js). Repeating one of them has no further effect.
  */
 
 import { code } from '../base/errors.js';
-import { RECALLS } from './stored.js';
+import { CHANGES, newEntryId } from './queue.js';
 
-/** @typedef {'recall' | 'edit' | 'react' | 'remove'} Change */
 /** @typedef {{kind: number, target: string, id: string, cid?: string}} MessageRef */
+
+/**
+ * @typedef {{message: MessageRef} & (
+ *   | {change: 'recall' | 'remove'}
+ *   | {change: 'react', emoji: string, isOn: boolean}
+ *   | {change: 'edit', content: {content: string}, typed: import('../view/composer.js').Subject}
+ * )} Request `typed`: what the user gets back if the edit is refused
+ *
+ * @typedef {Request['change']} Change
+ */
 
 /** A change that takes longer is shown as waiting, ms. */
 const PATIENCE = 500;
 
-/** Emits `change` when a message begins or ceases to wait. */
+/** Emits `change` when a message begins or ceases to wait, and `refused` (`{request, error}`). */
 export class Unconfirmed extends EventTarget {
   /** @type {Set<Promise<unknown>>} */
   #requests = new Set();
@@ -22,15 +31,15 @@ export class Unconfirmed extends EventTarget {
   #late = new Set();
 
   /**
-   * @param {import('./sending.js').Sending} chat
-   * @param {import('../model/store.js').Store} store
-   * @param {Pick<Storage, 'getItem' | 'setItem'>} storage of the tab
+   * @param {import('../model/types.js').Client} client
+   * @param {import('./sending.js').Sending} sending
+   * @param {import('./queue.js').Queue} queue
    */
-  constructor(chat, store, storage) {
+  constructor(client, sending, queue) {
     super();
-    this.chat = chat;
-    this.store = store;
-    this.storage = storage;
+    this.client = client;
+    this.sending = sending;
+    this.queue = queue;
   }
 
   get isEmpty() {
@@ -49,58 +58,60 @@ export class Unconfirmed extends EventTarget {
     return request.finally(() => this.#requests.delete(request));
   }
 
-  /** @param {MessageRef} message @param {Change} change @param {Promise<unknown>} request */
-  async addChange({ id }, change, request) {
-    const waiting = { id, change };
+  /** Changes a message. @param {Request} request */
+  change(request) {
+    const id = newEntryId();
+    const stored = { ...request, message: refOf(request.message) };
+    this.queue.add(CHANGES, id, stored);
+    return this.#run(id, stored);
+  }
+
+  /** @param {import('./queue.js').Entry} entry */
+  wants({ lane }) {
+    return lane === CHANGES && this.client.state !== 'closed';
+  }
+
+  /** Repeats a change that an earlier chat has left. @param {Request & {id: string}} entry */
+  adopt(entry) {
+    this.#run(entry.id, entry);
+  }
+
+  /** @param {string} id of its entry @param {Request} request */
+  async #run(id, request) {
+    const waiting = { id: request.message.id, change: request.change };
     const timer = setTimeout(() => {
       this.#late.add(waiting);
       this.dispatchEvent(new Event('change'));
     }, PATIENCE);
+
     try {
-      await this.add(request);
+      await this.add(this.#ask(request));
+      this.queue.remove(id);
+    } catch (error) {
+      if (code(error) === 'closed') return this.queue.release(id); // for the user's next session
+      this.dispatchEvent(new CustomEvent('refused', { detail: { request, error } }));
+      this.queue.remove(id);
     } finally {
       clearTimeout(timer);
       if (this.#late.delete(waiting)) this.dispatchEvent(new Event('change'));
     }
   }
 
-  /** @param {MessageRef} message */
-  async recall({ kind, target, id, cid }) {
-    const message = { kind, target, id, cid };
-    this.#store([...this.#storedExcept(id), { ...message, user: this.store.people.me.id }]);
-    try {
-      const request = this.chat.recall(/** @type {import('../model/types.js').Item} */ (message));
-      await this.addChange(message, 'recall', request);
-    } catch (e) {
-      // If the session has ended, the user's next one in this tab repeats the recall.
-      if (code(e) !== 'closed') this.#store(this.#storedExcept(id));
-      throw e;
+  /** @param {Request} request */
+  #ask(request) {
+    const message = /** @type {import('../model/types.js').Item} */ (request.message);
+    switch (request.change) {
+      case 'edit':
+        return this.client.edit(message, request.content);
+      case 'react':
+        return this.client.react(message, request.emoji, request.isOn);
+      case 'remove':
+        return this.client.deleteForMe(message);
+      case 'recall':
+        return this.sending.recall(message);
     }
-    this.#store(this.#storedExcept(id));
-  }
-
-  /** Repeats the recalls that an earlier page of this tab has left. */
-  resume() {
-    const own = this.#stored().filter(({ user }) => user === this.store.people.me.id);
-    return Promise.all(own.map((message) => this.recall(message)));
-  }
-
-  /** @returns {(MessageRef & {user: string})[]} */
-  #stored() {
-    try {
-      return JSON.parse(this.storage.getItem(RECALLS) ?? '[]').filter(Boolean);
-    } catch {
-      return [];
-    }
-  }
-
-  /** @param {string} id of a message */
-  #storedExcept(id) {
-    return this.#stored().filter((recall) => recall.id !== id);
-  }
-
-  /** @param {object[]} recalls */
-  #store(recalls) {
-    this.storage.setItem(RECALLS, JSON.stringify(recalls));
   }
 }
+
+/** What is stored of a message. @param {MessageRef} message @returns {MessageRef} */
+export const refOf = ({ kind, target, id, cid }) => ({ kind, target, id, cid });

@@ -1,10 +1,9 @@
 /**
- * Decides which messages wait for uploads, and which ones the uploads have to keep for the next page, because the SDK
- * does not. Pure.
+ * Decides which messages wait for uploads. Pure.
  */
 
 import { CLASSES } from '../model/classes.js';
-import { keyOf, KIND } from '../model/conversation.js';
+import { keyOf } from '../model/conversation.js';
 
 /** @typedef {import('../model/types.js').Item} Item */
 
@@ -20,9 +19,6 @@ const MAX_AWAITED = 1_000_000;
 
 /** @param {Item} item */
 export const hasFile = ({ type }) => CLASSES.some((row) => row.type === type && row.file);
-
-/** The SDK keeps the messages that it is sending for the next page, except those to chatrooms. @param {Item} item */
-export const needsKeeping = (item) => item.kind === KIND.room && hasFile(item);
 
 const LINK_FIELDS = CLASSES.flatMap(({ file }) => (file && file !== 'content' ? [file] : []));
 

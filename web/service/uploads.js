@@ -7,20 +7,18 @@
  *
  * An *item* is the row of a message in the chat, and `local` is its id until it is sent.
  *
- * A file is a job until its message is stored, the SDK keeps that message, or the user discards it. The jobs that are
- * left when the chat ends are stored as *entries* (kept-uploads.js). The next chat in the same tab, such as the one
- * after a reload, *adopts* them. The jobs of a chatroom that the chat leaves are stored likewise, until a chat enters
- * that room.
+ * A job lasts until the SDK stores its message, the node has stored it, or the user discards it. So a message is also a
+ * job while its group does not exist yet, while it is on its way to a chatroom, and after it has failed. Each job is an
+ * entry of the durable queue (queue.js). The jobs of a chatroom that the chat leaves wait there until a chat enters it.
  */
 
 import { code, needsNewToken, retryAfterOf } from '../base/errors.js';
 import { keyOf, KIND, parseKey } from '../model/conversation.js';
-import { textOf, withoutQuote } from '../model/replies.js';
-import { KeptUploads, newUploadId } from './kept-uploads.js';
-import { fileIn, hasFile, mustWait, needsKeeping } from './upload-rules.js';
+import { withoutQuote } from '../model/replies.js';
+import { CHANGES, newEntryId } from './queue.js';
+import { fileIn, hasFile, mustWait } from './upload-rules.js';
 
 /** @typedef {import('../model/types.js').Item} Item */
-/** @typedef {import('./upload-list.js').Entry} Entry */
 /** @typedef {import('../../sdk/js/message.js').SendOptions} SendOptions */
 
 /**
@@ -41,8 +39,36 @@ import { fileIn, hasFile, mustWait, needsKeeping } from './upload-rules.js';
 /**
  * @typedef {object} Recording
  * @property {number} duration seconds
- * @property {(signal: AbortSignal, taken: number) => Promise<object>} convert lets a node make the content of its
- *   message, in which other fields take `taken` bytes. Fails with the code `network` if no node has responded
+ * @property {Blob} samples
+ */
+
+/**
+ * What the queue stores of a job.
+ *
+ * @typedef {object} Entry
+ * @property {string} id
+ * @property {string} key of the conversation
+ * @property {string} type message class
+ * @property {Record<string, any>} content has the link from the stage `ready` on
+ * @property {SendOptions} [options]
+ * @property {{name: string, field: string, size: number, isRecording?: boolean}} [file] as in an `Attachment`
+ * @property {import('./upload-rules.js').Stage} [stage]
+ * @property {number} [sentAt] when its message was first sent to a chatroom, by the server's clock, ms
+ * @property {string} [after] the id of a message of the user that is older than this one
+ * @property {boolean} [awaitsGroup] the site has to create its group first
+ * @property {string} [error] why the upload or the message has failed
+ * @property {string} [reason] as in an `Item`
+ * @property {number} [retryAt] as in an `Item`
+ */
+
+/**
+ * @typedef {object} Helpers
+ * @property {(samples: Blob, taken: number, signal: AbortSignal) => Promise<string>} encode lets a node convert a
+ *   recording for a message in which other fields take `taken` bytes. Fails with `network` if no node has responded
+ * @property {(isRecording: boolean) => void} askAgain lets the user choose a file, or record
+ * @property {(key: string) => boolean} shows whether the user can open a conversation in this chat
+ * @property {Promise<unknown>} [firstSession] until it resolves, the SDK may not know for whom to store a message
+ * @property {() => Promise<boolean>} [renew] connects with a new token
  */
 
 /**
@@ -52,6 +78,7 @@ import { fileIn, hasFile, mustWait, needsKeeping } from './upload-rules.js';
  * @property {import('./upload-rules.js').Stage} stage
  * @property {Entry['file']} [file]
  * @property {Entry['sentAt']} [sentAt]
+ * @property {Entry['after']} [after]
  * @property {number} size bytes, or 0 if there is no progress to show
  * @property {((options: Transfer) => Promise<object>) | null} run returns the content. null: it needs no upload, or an
  *   earlier chat has not kept the file
@@ -66,14 +93,11 @@ import { fileIn, hasFile, mustWait, needsKeeping } from './upload-rules.js';
 /** The server takes no files. */
 const UNAVAILABLE = new Set(['not_allowed', 'not_supported']);
 
-/** Pause before the next look at uploads that another chat has, or whose chatroom is not joined yet, ms. */
-const ADOPTION_PAUSE = 1000;
-
 /** The time in the id of a message differs from the server's by at most this, ms. */
 const CLOCK_TOLERANCE = 60_000;
 
 /** @param {Item} item @param {Job['stage']} stage @returns {Job} */
-const newJob = (item, stage) => ({ id: newUploadId(), item, stage, size: 0, run: null, abort: new AbortController() });
+const newJob = (item, stage) => ({ id: newEntryId(), item, stage, size: 0, run: null, abort: new AbortController() });
 
 /** Bytes of JSON. @param {object} fields */
 const sizeOf = (fields) => new TextEncoder().encode(JSON.stringify(fields)).length;
@@ -88,23 +112,31 @@ export class Uploads {
   /** By `local` of their messages, in the order of their uploads. @type {Map<string, Job>} */
   #jobs = new Map();
   /** Settles when the last queued upload has ended. */
-  #queue = Promise.resolve();
+  #lastUpload = Promise.resolve();
   #stopped = new AbortController();
-  /** Stores the jobs for the next chat. undefined: `resume` has not been called yet. @type {KeptUploads | undefined} */
-  #kept;
-  /** Lets the user choose a file. */
-  #choose = () => {};
-  #isAdopting = false;
+  #queue;
+  #helpers;
+  /** Until the first session has begun. @type {Promise<void> | undefined} */
+  #firstSession;
+  /** The ids of the stored messages in which adopted entries were recognised. @type {Set<string>} */
+  #recognised = new Set();
 
   /**
    * @param {import('../model/types.js').Client} client
    * @param {import('../model/store.js').Store} store
    * @param {import('./sending.js').Sending} chat
    * @param {import('./connection.js').Connection} connection
-   * @param {() => Promise<boolean>} [renew] connects with a new token
+   * @param {import('./queue.js').Queue} queue
+   * @param {Helpers} helpers
    */
-  constructor(client, store, chat, connection, renew) {
-    this.renew = renew;
+  constructor(client, store, chat, connection, queue, helpers) {
+    this.#queue = queue;
+    this.#helpers = helpers;
+    // After a refusal of the token, the messages stay in the queue for the next login.
+    this.#firstSession = helpers.firstSession?.then(
+      () => (this.#firstSession = undefined),
+      () => new Promise(() => {}),
+    );
     this.client = client;
     this.store = store;
     this.chat = chat;
@@ -112,19 +144,24 @@ export class Uploads {
     chat.intercept = (item) => this.#intercept(item);
     chat.addEventListener('failed', (e) => this.#failed(/** @type {CustomEvent} */ (e).detail));
     store.addEventListener('change', () => this.#releaseLeftRooms(), { signal: this.#stopped.signal });
+    globalThis.addEventListener?.('pagehide', () => this.#save(), { signal: this.#stopped.signal });
   }
 
-  /**
-   * Whether a file, a recording or a message behind them would be lost if the page were closed. A refused message does
-   * not count.
-   */
+  /** Whether a message would have to wait for the next page if this one were closed. A refused one does not count. */
   get busy() {
     return [...this.#jobs.values()].some(({ stage, item }) => stage !== 'ready' || item.state !== 'failed');
   }
 
-  /** The messages of a conversation that would be lost. @param {string} key */
+  /** The files and recordings of a conversation that are not sent. @param {string} key */
   unsent(key) {
-    return [...this.#jobs.values()].map(({ item }) => item).filter(({ kind, target }) => keyOf(kind, target) === key);
+    return this.#jobsIn(key)
+      .map(({ item }) => item)
+      .filter(hasFile);
+  }
+
+  /** @param {string} key */
+  #jobsIn(key) {
+    return [...this.#jobs.values()].filter(({ item }) => keyOf(item.kind, item.target) === key);
   }
 
   /**
@@ -158,22 +195,34 @@ export class Uploads {
    * @param {object} [fields] of its content
    * @param {SendOptions} [options]
    */
-  sendRecording(key, { duration, convert }, fields = {}, options = {}) {
+  sendRecording(key, { duration, samples }, fields = {}, options = {}) {
     const item = this.chat.addPending(key, 'RC:VcMsg', { ...fields, content: '', duration }, options);
     if (!item) return;
 
-    const run = async (/** @type {Transfer} */ { signal }) => ({
-      ...fields,
-      ...(await convert(signal, sizeOf(fields))),
-    });
-    const job = { ...newJob(item, 'queued'), run };
-    this.#add(job);
+    const job = this.#recordingJob(item, samples);
+    this.#add(job, samples);
     this.#enqueue(job);
   }
 
-  /** Takes over a message that needs no upload, if it has to wait or to be kept. @param {Item} item */
+  /** @param {Item} item @param {Blob} samples @returns {Job} */
+  #recordingJob(item, samples) {
+    const run = async (/** @type {Transfer} */ { signal }) => {
+      const { content, duration, ...fields } = item.content;
+      return { ...fields, content: await this.#helpers.encode(samples, sizeOf(fields), signal), duration };
+    };
+    return { ...newJob(item, 'queued'), file: { name: '', field: 'content', size: 0, isRecording: true }, run };
+  }
+
+  /** @param {string} key */
+  #awaitsGroup(key) {
+    const { people } = this.store;
+    return people.isProposed(key) || people.joining.has(key);
+  }
+
+  /** Takes over a message that needs no upload, if the SDK cannot get it yet or would not store it. @param {Item} item */
   #intercept(item) {
-    if (!mustWait(item, [...this.#jobs.values()]) && !needsKeeping(item)) return undefined;
+    const isWaiting = mustWait(item, [...this.#jobs.values()]) || this.#awaitsGroup(keyOf(item.kind, item.target));
+    if (!isWaiting && !this.#firstSession && item.kind !== KIND.room) return undefined;
 
     return new Promise((settle) => {
       this.#add({ ...newJob(item, 'held'), settle });
@@ -194,24 +243,54 @@ export class Uploads {
   }
 
   /**
-   * Hands the message of a job to the SDK. That ends the job, unless the SDK would not keep the message for the next
-   * page (`needsKeeping`). Such a job lasts until the server has stored its message.
+   * Hands the message of a job to the SDK. That ends the job, unless the message is for a chatroom, which the SDK does
+   * not store. Such a job lasts until the node has answered.
    * @param {Job} job whose content is complete
    */
   async #sendMessage(job) {
+    const { item } = job;
+    const key = keyOf(item.kind, item.target);
     job.stage = 'ready';
-    job.sentAt ??= this.store.now();
-    const result = this.chat.retry(job.item);
-    if (needsKeeping(job.item)) this.#save();
+    const admission = this.#firstSession ?? this.chat.admit(key);
+    if (admission && !(await this.#isAdmitted(job, admission))) return;
+
+    const isRoom = item.kind === KIND.room;
+    if (isRoom) job.sentAt ??= this.store.now();
+    const result = this.chat.retry(item);
+    if (isRoom) this.#save();
     else this.#remove(job);
 
     job.isSending = true;
     const error = await result;
     job.isSending = false;
-    if (!error) this.#remove(job);
-    else job.item.error ??= code(error);
+    if (error) item.error ??= code(error);
+    else this.#confirmed(job);
     job.settle?.(error);
     this.#releaseLeftRooms();
+  }
+
+  /** Waits for the first session, or for the group of a job. @param {Job} job @param {Promise<void>} admission */
+  async #isAdmitted({ item, abort, settle }, admission) {
+    this.store.setSending(keyOf(item.kind, item.target), item.local ?? '', 'sending');
+    this.#save();
+    try {
+      await admission;
+    } catch (e) {
+      if (!abort.signal.aborted) this.chat.fail(item, e);
+      settle?.(e);
+      return false;
+    }
+    return !abort.signal.aborted;
+  }
+
+  /** The node has stored the message of a job, so the next chat must not take it for a later one. @param {Job} job */
+  #confirmed(job) {
+    const { kind, target, id } = job.item;
+    this.#remove(job);
+    if (kind !== KIND.room || !id) return;
+
+    for (const later of this.#jobsIn(keyOf(kind, target))) later.after = id;
+    this.#save();
   }
 
   /**
@@ -222,16 +301,15 @@ export class Uploads {
     const jobs = [...this.#jobs.values()];
     for (const job of jobs) job.hasLeft ||= !this.#hasPlace(keyOf(job.item.kind, job.item.target));
     const left = jobs.filter(({ hasLeft, isSending }) => hasLeft && !isSending);
-    if (!this.#kept || left.length === 0) return;
+    if (left.length === 0) return;
 
     this.#save();
     for (const { id, item, abort, settle } of left) {
       this.#jobs.delete(item.local ?? '');
       abort.abort();
       settle?.({ code: 'closed' });
-      this.#kept.release(id);
+      this.#queue.release(id);
     }
-    this.#adoptAll(this.#kept);
   }
 
   /**
@@ -242,11 +320,11 @@ export class Uploads {
     return parseKey(key).kind !== KIND.room || this.store.conversations.has(key);
   }
 
-  /** The SDK forgets a message that has failed, so its file becomes a job again. @param {Item} item */
+  /** The SDK forgets a message that has failed, so it becomes a job. @param {Item} item */
   #failed(item) {
     if (this.#stopped.signal.aborted || item.state !== 'failed') return;
     if (this.#jobs.has(item.local ?? '')) this.#save();
-    else if (hasFile(item)) this.#add(newJob(item, 'ready'));
+    else this.#add(newJob(item, 'ready'));
   }
 
   /**
@@ -259,85 +337,61 @@ export class Uploads {
   async put(blob, options) {
     const upload = () => this.client.upload(blob, options);
     const file = await upload().catch(async (e) => {
-      if (!needsNewToken(e) || !(await this.renew?.())) throw e;
+      if (!needsNewToken(e) || !(await this.#helpers.renew?.())) throw e;
       return upload();
     });
     return file.url;
   }
 
   /**
-   * Goes on with the uploads of earlier chats in this tab, and keeps new ones for later chats.
-   *
-   * @param {import('./stored.js').Keeping} keeping
-   * @param {() => void} choose lets the user choose a file
+   * Whether this chat can go on with an entry of the queue. One that needs the user or the site is left to a chat that
+   * shows its conversation.
+   * @param {Entry & {lane: string}} entry
    */
-  async resume(keeping, choose) {
-    const { signal } = this.#stopped;
-    const kept = (this.#kept = new KeptUploads(keeping));
-    this.#choose = choose;
-    for (const job of this.#jobs.values()) kept.add(this.#entryOf(job)); // refused before the chat was shown
-    globalThis.addEventListener?.('pagehide', () => this.#save(), { signal });
-    await kept.deleteOld();
-    await this.#adoptAll(kept);
-  }
-
-  /** Takes over the uploads that no chat has, as soon as that is possible. @param {KeptUploads} kept */
-  async #adoptAll(kept) {
-    if (this.#isAdopting) return;
-    this.#isAdopting = true;
-
-    const foreign = () => (this.#stopped.signal.aborted ? [] : kept.foreign(this.store.people.me.id));
-    while (foreign().length > 0) {
-      // One chat has to get all uploads of a conversation, or they would lose their order.
-      const skipped = new Set();
-      for (const entry of foreign()) {
-        if (!skipped.has(entry.key)) await this.#adopt(kept, entry);
-        if (foreign().some(({ id }) => id === entry.id)) skipped.add(entry.key);
-      }
-      if (foreign().length > 0) await new Promise((resolve) => setTimeout(resolve, ADOPTION_PAUSE));
-    }
-    this.#isAdopting = false;
+  wants({ lane, key, error, awaitsGroup }) {
+    if (lane === CHANGES || !this.#hasPlace(key)) return false;
+    return this.#helpers.shows(key) || !(error || awaitsGroup);
   }
 
   /**
-   * Claims an entry, checks whether it still has to be sent, and turns it into a job with a row in the chat.
-   * @param {KeptUploads} kept
+   * Turns an entry of the queue into a job with a row in the chat, if it still has to be sent.
    * @param {Entry} entry
+   * @param {Blob} [blob]
    */
-  async #adopt(kept, entry) {
-    const { id, key, type, content, options } = entry;
+  async adopt(entry, blob) {
+    const { id, key, type, content, options, sentAt, after } = entry;
     const { kind, target } = parseKey(key);
-    if (!this.#hasPlace(key)) return;
-
-    const claimed = await kept.claim(id);
-    const checked = claimed ? await this.#checked(entry) : null;
+    const checked = await this.#checked(entry);
     // The chat can have ended, or left the chatroom, meanwhile.
-    if (this.#stopped.signal.aborted) return kept.releaseAll();
-    if (!claimed) return;
-    if (!checked) return kept.remove(id);
-    if (!this.#hasPlace(key)) return kept.release(id);
+    if (this.#stopped.signal.aborted) return;
+    if (!checked) return this.#queue.remove(id);
+    if (!this.#hasPlace(key)) return this.#queue.release(id);
 
     this.store.conversation(kind, target);
     const item = /** @type {Item} */ (this.chat.addPending(key, type, content, options));
-    const job = { ...this.#adoptedJob(item, entry, claimed.blob), id, sentAt: entry.sentAt };
+    const job = { ...this.#adoptedJob(item, entry, blob), id, sentAt, after };
     this.#jobs.set(item.local ?? '', job);
     this.#goOn(job, checked);
   }
 
   /**
    * Checks whether an entry still has to be sent. The server may have stored a message whose answer the last chat has
-   * not seen, so this looks for its file in the history. If that request fails, the entry gets an error, and the user
+   * not seen, so this looks for its file or text in the history. If that request fails, the entry gets an error, and the user
    * decides.
    * @param {Entry} entry
    * @returns {Promise<Entry | null>} null: there is nothing left to send
    */
   async #checked(entry) {
-    const { key, content, sentAt, isDraft, error } = entry;
-    if (isDraft) return null;
+    const { key, content, sentAt, after = '', error } = entry;
     if (sentAt === undefined || error) return entry;
     try {
       const sent = await this.chat.sentSince(key, sentAt - CLOCK_TOLERANCE);
-      return sent.some((m) => fileIn(m.content) === fileIn(content)) ? null : entry;
+      const candidates = sent.filter(({ id }) => id > after && !this.#recognised.has(id));
+      const stored = candidates.find((m) => fileIn(m.content) === fileIn(content));
+      if (!stored) return entry;
+
+      this.#recognised.add(stored.id);
+      return null;
     } catch (e) {
       return { ...entry, error: code(e) };
     }
@@ -352,6 +406,7 @@ export class Uploads {
    */
   #adoptedJob(item, { stage, file, type, content }, blob) {
     if (stage === 'held' || stage === 'ready') return newJob(item, stage);
+    if (blob && file?.isRecording) return { ...this.#recordingJob(item, blob), stage: 'stopped' };
     if (blob && file) return { ...this.#fileJob(item, { ...file, blob, type, content }, {}), stage: 'stopped' };
     return { ...newJob(item, 'stopped'), file, size: file?.size ?? 0 };
   }
@@ -376,38 +431,44 @@ export class Uploads {
     this.#save();
     this.#stopped.abort();
     for (const { abort } of this.#jobs.values()) abort.abort();
-    this.#kept?.releaseAll();
   }
 
-  /** Ends all uploads for good, because the user logs out. */
-  discard() {
-    for (const { item } of this.#jobs.values()) this.drop(item);
+  /** The user gives up the unsent messages of a conversation. @param {string} key */
+  discard(key) {
+    for (const { item } of this.#jobsIn(key)) this.drop(item);
+  }
+
+  /** The user removes a conversation from the list. What is on its way is still sent. @param {string} key */
+  discardFailed(key) {
+    for (const { item } of this.#jobsIn(key)) if (item.state === 'failed') this.drop(item);
   }
 
   /** @param {Job} job @param {Blob} [blob] */
   #add(job, blob) {
-    this.#jobs.set(job.item.local ?? '', job);
-    this.#kept?.add(this.#entryOf(job), blob);
+    const { kind, target, local = '' } = job.item;
+    const key = keyOf(kind, target);
+    job.after = this.store.threads.get(key)?.items.findLast(({ mine, id }) => mine && id)?.id;
+    this.#jobs.set(local, job);
+    this.#queue.add(key, job.id, this.#entryOf(job), blob);
   }
 
   /** @param {Job} job */
   #remove({ id, item }) {
-    if (this.#jobs.delete(item.local ?? '')) this.#kept?.remove(id);
+    if (this.#jobs.delete(item.local ?? '')) this.#queue.remove(id);
   }
 
   /** Stores what has changed since the uploads began: their links and errors, and quotes that are gone. */
   #save() {
-    if (!this.#stopped.signal.aborted) this.#kept?.update([...this.#jobs.values()].map((job) => this.#entryOf(job)));
+    if (this.#stopped.signal.aborted) return;
+    for (const job of this.#jobs.values()) this.#queue.update(job.id, this.#entryOf(job));
   }
 
   /** @param {Job} job @returns {Entry} */
-  #entryOf({ id, file, stage, sentAt, item }) {
+  #entryOf({ id, file, stage, sentAt, after, item }) {
     const { kind, target, type, content, options, error, reason, retryAt } = item;
-    const { me, joining } = this.store.people;
     const key = keyOf(kind, target);
-    // memory.js stores these texts as drafts, so the next chat must not send them, too.
-    const isDraft = textOf(item) !== undefined && (kind === KIND.room || joining.has(key));
-    return { id, user: me.id, key, type, content, options, file, stage, sentAt, isDraft, error, reason, retryAt };
+    const awaitsGroup = this.#awaitsGroup(key);
+    return { id, key, type, content, options, file, stage, sentAt, after, awaitsGroup, error, reason, retryAt };
   }
 
   /** Continues the upload of a failed message, or sends it again. @param {Item} item */
@@ -418,9 +479,9 @@ export class Uploads {
     if (job.stage === 'ready') return this.#sendMessage(job);
     if (job.run) return this.#enqueue(job);
 
-    // An earlier chat has not kept the file, so the user has to choose it again.
-    this.drop(item);
-    if (job.file) this.#choose();
+    // The browser has not kept the file, so the user has to supply it again. A caption stays until the user deletes it.
+    if (!item.content.caption) this.drop(item);
+    this.#helpers.askAgain(!job.file || job.file.isRecording === true);
   }
 
   /** Removes a message that is not sent, and ends its upload. @param {Item} item */
@@ -446,8 +507,9 @@ export class Uploads {
     this.#jobs.set(local, job);
     this.store.setSending(key, local, 'sending');
     this.store.setUpload(key, local, { loaded: 0, total: size });
+    this.#queue.update(job.id, this.#entryOf(job));
 
-    this.#queue = this.#queue.then(() => this.#uploadAndSend(job, run));
+    this.#lastUpload = this.#lastUpload.then(() => this.#uploadAndSend(job, run));
   }
 
   /** The turn of a job has come. @param {Job} job @param {NonNullable<Job['run']>} run */

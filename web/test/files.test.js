@@ -5,10 +5,10 @@ import { test } from 'node:test';
 import { seeded } from '../../tests/support/random.js';
 import { messaging } from '../service/messaging.js';
 import { Connection } from '../service/connection.js';
-import { Uploads } from '../service/uploads.js';
 import { prepare } from '../view/composer/attachments.js';
 import { withoutMetadata } from '../view/media/metadata.js';
 import { annsStore, error, FakeClient, settle } from './support/client.js';
+import { queueOf } from './support/queue.js';
 import { exif, jpegSegment, pngChunk, riffChunk } from './support/photos.js';
 
 const bytes = (...parts) => Buffer.concat(parts.map((part) => Buffer.from(part, 'latin1')));
@@ -80,7 +80,9 @@ function uploading() {
       options.signal.onabort = () => reject(options.signal.reason);
     });
   const connection = new Connection(client, async () => {});
-  const uploads = new Uploads(client, store, messaging(client, store, () => 'away').sending, connection);
+  const { sending } = messaging(client, store, () => 'away');
+  const encode = async (samples, _, signal) => (await client.upload(samples, { signal })).content;
+  const { uploads } = queueOf({ client, store, sending, connection, helpers: { encode } });
   const { key } = store.conversation(1, 'bo');
   const send = (name, more) =>
     uploads.send(key, {
@@ -91,8 +93,7 @@ function uploading() {
       field: 'fileUrl',
       ...more,
     });
-  const record = () =>
-    uploads.sendRecording(key, { duration: 1, convert: (signal) => client.upload(null, { signal }) });
+  const record = () => uploads.sendRecording(key, { duration: 1, samples: new Blob(['1234']) });
   const setLost = (lost) => Object.assign(connection, { lost }).dispatchEvent(new Event('change'));
   return {
     uploads,
@@ -206,7 +207,7 @@ test('a cancelled recording does not hold up the next one, whether it waits or i
     );
     started.at(-1).resolve({ content: 'second' });
     await settle();
-    assert.deepEqual([sent(), uploads.unsent(key)], [[{ content: 'second' }], []]);
+    assert.deepEqual([sent(), uploads.unsent(key)], [[{ content: 'second', duration: 1 }], []]);
   }
 });
 

@@ -18,7 +18,7 @@ async function banned(t, permission) {
   const notices = [];
   const withEnd = (text, key, end) => (end ? `until ${end}` : 'no end');
   const toast = (text) => notices.push(text.includes('has ended') ? 'over' : text);
-  followRooms({ store, rooms, ui: { ...ui, withEnd, toast }, memory: { keepUnsent() {} }, navigation: { close() {} } });
+  followRooms({ store, rooms, ui: { ...ui, withEnd, toast }, navigation: { close() {} } });
 
   Object.assign(client.answers, { permission, joinRoom: { messages: [], total: 1 } });
   await rooms.join('show');

@@ -5,8 +5,8 @@ import { test } from 'node:test';
 import { restoreSnapshot, takeSnapshot } from '../model/snapshot.js';
 import { Store } from '../model/store.js';
 import { Connection } from '../service/connection.js';
-import { Uploads } from '../service/uploads.js';
 import { annsStore, error, FakeClient, groupMessage, settle } from './support/client.js';
+import { newBrowser, queueOf } from './support/queue.js';
 import { logIn, pass, servicesOf } from './support/services.js';
 
 const CLUB = { kind: 3, target: 'club' };
@@ -137,11 +137,29 @@ test('a first message that is written offline waits for the connection before it
   assert.deepEqual(sent(), ['Hello']);
 });
 
+test('the first message outlasts a tab that is closed during prepare', async (t) => {
+  const browser = newBrowser();
+  const queueIn = ({ client, store, chat }) =>
+    queueOf({ client, store, sending: chat.sending, connection: new Connection(client), browser });
+  const first = await opened(t, null, { prepare: () => new Promise(() => {}) });
+  const closed = queueIn(first);
+  first.chat.sending.send('RC:TxtMsg', { content: 'Hello' });
+  assert.equal(closed.uploads.busy, true);
+  closed.stop();
+  await pass(t, 100);
+
+  t.mock.timers.reset();
+  const next = await opened(t, null, { prepare: async () => (next.node.group = { name: 'Bike' }) });
+  await queueIn(next).start();
+  await pass(t, 2000);
+  assert.deepEqual([first.sent(), next.sent(), browser.storage.keys()], [[], ['Hello'], []]);
+});
+
 test('the first file is uploaded after prepare', async (t) => {
   const { client, store, chat, node, sent } = await opened(t, null, { prepare: async () => {} });
   client.upload = t.mock.fn(async () => ({ url: 'https://files.example/1' }));
   const file = { blob: new Blob(['a']), name: 'a.txt', type: 'RC:FileMsg', content: {}, field: 'fileUrl' };
-  new Uploads(client, store, chat.sending, new Connection(client)).send(KEY, file);
+  queueOf({ client, store, sending: chat.sending, connection: new Connection(client) }).uploads.send(KEY, file);
   await pass(t, 1000);
   assert.equal(client.upload.mock.callCount(), 0);
 

@@ -128,48 +128,6 @@ test('a thread that is loaded during a stream shows the text so far, and a finis
   changes.stop();
 });
 
-test('a refused text, and one that waits for a chatroom, come back as drafts', () => {
-  const storage = new SafeStorage(() => null); // blocked, so it keeps the values in memory
-  const open = () => new Memory(annsStore(), { login: storage, tab: storage, isValid: () => true, snapshot: false });
-  const [first, next] = [open(), open()];
-  for (const [kind, local] of [
-    [1, 'refused'],
-    [1, 'kept by the SDK'],
-    [4, 'to the room'],
-  ]) {
-    first.store.addPending({ kind, target: 'x', type: 'RC:TxtMsg', content: { content: local }, local, time: 1 });
-  }
-  first.store.setSending('1:x', 'refused', 'failed', 'muted');
-  first.setDraft('1:x', 'typed');
-  first.keepUnsent();
-  first.keepUnsent();
-  next.store.conversation(4, 'x');
-  next.restoreDrafts();
-  assert.deepEqual(
-    ['1:x', '4:x'].map((key) => next.store.conversations.get(key).draft),
-    ['refused\ntyped', 'to the room'],
-  );
-});
-
-test('a draft survives when a text of an earlier page is refused before the drafts are restored', () => {
-  const storage = new SafeStorage(() => null);
-  const open = () => new Memory(annsStore(), { login: storage, tab: storage, isValid: () => true, snapshot: false });
-  const restored = (memory) => {
-    memory.restoreDrafts();
-    return memory.store.conversations.get('1:x').draft;
-  };
-  open().setDraft('1:x', 'typed');
-  const [shown, hidden] = [open(), open()];
-  for (const { store } of [shown, hidden]) {
-    store.addPending({ kind: 1, target: 'x', type: 'RC:TxtMsg', content: { content: 'refused' }, local: 'a', time: 1 });
-    store.setSending('1:x', 'a', 'failed', 'muted');
-  }
-  assert.equal(restored(shown), 'typed');
-  hidden.keepUnsent();
-  hidden.keepUnsent();
-  assert.equal(restored(open()), 'refused\ntyped');
-});
-
 test('an emoji with and without its variation selector is one reaction, and an edit decides who is mentioned', () => {
   const amend = (m, fields) => applyAmendment(m, { kind: 1, target: 'bo', id: m.id, at: 9, ...fields });
   const liked = amend(amend(message(1), { what: 'react', emoji: '👍', by: 'bo', on: true }), {
@@ -213,32 +171,14 @@ test('a forwarded message names its first author, and keeps caption and format, 
   });
 });
 
-test('refused texts come back for their common audience, and a reply without its audience does not', () => {
+test('a reply comes back with its audience, and not without it', () => {
   const storage = new SafeStorage(() => null);
   const open = () => new Memory(annsStore(), { login: storage, tab: storage, isValid: () => true, snapshot: false });
   const [first, next] = [open(), open()];
-  for (const [local, audience] of [
-    ['for all', []],
-    ['for two', ['bo', 'cy']],
-    ['for bo', ['bo']],
-  ]) {
-    first.store.addPending({
-      kind: 3,
-      target: 'x',
-      type: 'RC:TxtMsg',
-      content: { content: local },
-      local,
-      time: 1,
-      to_users: audience,
-    });
-    first.store.setSending('3:x', local, 'failed', 'muted');
-  }
-  first.keepUnsent();
   first.setReply('3:z', { fields: {} });
   first.setReply('3:y', { fields: {}, options: { to: ['bo'] } });
   next.restoreDrafts();
-  assert.equal(next.store.conversations.get('3:x').draft, 'for all\nfor two\nfor bo');
-  for (const key of ['3:x', '3:y']) assert.deepEqual(next.reply(key).options, { to: ['bo'] });
+  assert.deepEqual(next.reply('3:y').options, { to: ['bo'] });
   assert.equal(next.reply('3:z'), null);
 });
 
@@ -273,44 +213,5 @@ test('a draft keeps its audience whatever another tab does', () => {
     assert.deepEqual(stateOf(own), ['secret', directed]);
     own.setDraft('3:x', 'secret!');
     assert.deepEqual(stateOf(open()), ['secret!', directed]);
-  }
-});
-
-test("a refused text joins another tab's draft of the open group, and neither gets a wider audience", () => {
-  const quote = { referMsgUid: 'm1' };
-  for (const [ofDraft, ofRefused, expected] of [
-    [undefined, undefined, undefined],
-    [['bo'], undefined, ['bo']],
-    [undefined, ['cy'], ['cy']],
-    [['bo', 'cy'], ['cy', 'di'], ['cy']],
-  ]) {
-    const storage = new SafeStorage(() => null);
-    const open = () => new Memory(annsStore(), { login: storage, tab: storage, isValid: () => true, snapshot: false });
-    const stored = () => {
-      const next = open();
-      next.restoreDrafts();
-      return [next.store.conversations.get('3:x').draft, next.reply('3:x')?.options.to, next.reply('3:x')?.fields];
-    };
-    const [own, other] = [open(), open()];
-    own.store.setOpen('3:x');
-    other.setReply('3:x', { fields: quote, options: { to: ofDraft } });
-    other.setDraft('3:x', 'typed');
-    own.store.addPending({
-      kind: 3,
-      target: 'x',
-      type: 'RC:TxtMsg',
-      content: { content: 'refused' },
-      local: 'a',
-      time: 1,
-      to_users: ofRefused,
-    });
-    own.store.setSending('3:x', 'a', 'failed', 'muted');
-    own.keepUnsent();
-    own.keepUnsent();
-    assert.deepEqual(stored(), ['refused\ntyped', expected, quote]);
-    assert.equal(own.reply('3:x'), null);
-    own.store.dropPending('3:x', 'a');
-    own.keepUnsent();
-    assert.deepEqual(stored(), ['typed', ofDraft, quote]);
   }
 });

@@ -1,26 +1,18 @@
-/** The order of files and texts, and what the next chat in the tab does with them. */
+/** The order of files and texts, and what the next chat in the browser does with them. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { KIND } from '../model/conversation.js';
 import { messaging } from '../service/messaging.js';
 import { Connection } from '../service/connection.js';
-import { Uploads } from '../service/uploads.js';
 import { until } from '../../tests/support/wait.js';
 import { annsStore, error, FakeClient, message, settle } from './support/client.js';
+import { newBrowser, newStorage, queueOf } from './support/queue.js';
 
-function newTab() {
-  const items = new Map();
-  return {
-    getJson: (key) => JSON.parse(items.get(key) ?? 'null'),
-    setItem: (key, value) => items.set(key, value),
-    removeItem: (key) => items.delete(key),
-    isEmpty: () => items.size === 0,
-  };
-}
+const isEmpty = ({ storage, rows }) => rows.size === 0 && !storage.keys().some((key) => key.includes('queue'));
 
-/** A chat in `tab`. Its server has `history`, and answers each message with `answer`. */
-async function chatIn(t, tab, { kind = KIND.private, history = [], answer } = {}) {
+/** A chat in a new tab of `browser`. Its server has `history`, and answers each message with `answer`. */
+async function chatIn(t, browser, { kind = KIND.private, history = [], answer, user = 'ann', tab, firstSession } = {}) {
   const [client, store, started] = [new FakeClient(), annsStore(), []];
   client.answers.history = { messages: history, more: false };
   if (answer) client.answers.send = answer;
@@ -30,19 +22,31 @@ async function chatIn(t, tab, { kind = KIND.private, history = [], answer } = {}
       signal.onabort = () => reject(signal.reason);
     });
   const chat = messaging(client, store, () => 'away');
-  const uploads = new Uploads(client, store, chat.sending, new Connection(client, async () => {}));
+  store.people.me.id = user;
+  const encode = async (samples) => `amr of ${await samples.text()}`;
+  const connection = new Connection(client, async () => {});
+  const helpers = { encode, firstSession };
+  const queue = queueOf({ client, store, sending: chat.sending, connection, browser, tab, helpers });
+  const { uploads, unconfirmed } = queue;
   const { key } = store.conversation(kind, 'bo');
-  const stop = () => [uploads, chat].forEach((service) => service.stop());
+  const stop = () => [queue, chat].forEach((service) => service.stop());
   t.after(stop);
-  await uploads.resume({ tab, isValid: () => true }, () => {});
+  for (const name of ['edit', 'react', 'deleteForMe', 'recall'])
+    client[name] = async (...args) => void (client.asked.push([name, ...args]), await answer?.());
+  await queue.start();
+  await settle();
 
   return {
+    client,
+    connection,
     uploads,
+    unconfirmed,
     store,
+    record: (sound) => uploads.sendRecording(key, { duration: 1, samples: new Blob([sound]) }),
     stop,
     attach: (name, type = 'RC:ImgMsg', size = 4) =>
       uploads.send(key, { blob: new Blob([new Uint8Array(size)]), name, type, content: {}, field: 'imageUri' }),
-    say: (content, to = key) => chat.sending.send('RC:TxtMsg', { content }, to),
+    say: (content, to = key, options) => chat.sending.send('RC:TxtMsg', { content }, to, options),
     async end(n, failure) {
       await until(() => started[n], 'the upload has begun');
       if (failure) started[n].reject(failure);
@@ -57,7 +61,7 @@ async function chatIn(t, tab, { kind = KIND.private, history = [], answer } = {}
 const never = () => new Promise(() => {});
 
 test('a text waits for the photos before it, but not for failed ones, large files or other chats', async (t) => {
-  const { uploads, store, attach, say, end, items, sent } = await chatIn(t, newTab());
+  const { uploads, store, attach, say, end, items, sent } = await chatIn(t, newBrowser());
   attach('a', 'RC:ImgMsg', 2_000_000);
   say('one');
   attach('failed');
@@ -75,24 +79,127 @@ test('a text waits for the photos before it, but not for failed ones, large file
   assert.deepEqual(sent(), ['elsewhere', 'a', 'one', 'two']);
 });
 
-test('the next chat sends a waiting text, unless it has become a draft', async (t) => {
-  for (const [kind, expected] of [
-    [KIND.private, ['text']],
-    [KIND.room, []],
-  ]) {
-    const tab = newTab();
-    const first = await chatIn(t, tab, { kind });
+test('one other tab of the user sends what a closed tab has written offline, in order', async (t) => {
+  for (const kind of [KIND.private, KIND.room]) {
+    const browser = newBrowser();
+    const first = await chatIn(t, browser, { kind });
+    first.connection.lost = true;
+    first.record('hello');
     first.attach('a');
-    first.say('text');
+    first.say('one');
+    first.say('two');
+    const early = await chatIn(t, browser, { kind });
+    assert.deepEqual(early.items(), [], 'the first tab is still open');
+    early.stop();
     first.stop();
     await settle();
-    assert.deepEqual([first.sent(), (await chatIn(t, tab, { kind })).sent()], [[], expected]);
+
+    const stranger = await chatIn(t, browser, { kind, user: 'cy' });
+    const [next, other] = await Promise.all([chatIn(t, browser, { kind }), chatIn(t, browser, { kind })]);
+    await next.end(0);
+    assert.deepEqual(next.sent(), ['amr of hello', 'a', 'one', 'two']);
+    assert.deepEqual([first.sent(), stranger.items(), other.items(), isEmpty(browser)], [[], [], [], true]);
   }
 });
 
+test('a text outlasts a page that has never connected', async (t) => {
+  const browser = newBrowser();
+  const first = await chatIn(t, browser, { firstSession: never() });
+  first.say('one');
+  first.stop();
+  await settle();
+
+  const session = Promise.withResolvers();
+  const next = await chatIn(t, browser, { firstSession: session.promise });
+  next.say('two');
+  session.resolve();
+  await settle();
+  next.say('three');
+  assert.deepEqual([first.sent(), next.sent()], [[], ['one', 'two', 'three']]);
+});
+
+test('refused texts come back as messages, each with its audience', async (t) => {
+  const browser = newBrowser();
+  const first = await chatIn(t, browser, { kind: KIND.group, answer: error('muted') });
+  await first.say('for all');
+  await first.say('for bo', undefined, { to: ['bo'] });
+  await first.say('deleted');
+  first.uploads.drop(first.items()[2]);
+  first.stop();
+  await settle();
+
+  const next = await chatIn(t, browser, { kind: KIND.group });
+  assert.deepEqual(next.sent(), []);
+  for (const item of [...next.items()]) await next.uploads.retry(item);
+  const sent = next.client.requests('send').map(([{ content, to }]) => [content.content, to]);
+  assert.deepEqual(sent, [
+    ['for all', undefined],
+    ['for bo', ['bo']],
+  ]);
+  assert.ok(isEmpty(browser));
+});
+
+test('equal texts to a chatroom are each sent once', async (t) => {
+  const browser = newBrowser();
+  const stored = [1, 2].map((n) => message(n, { kind: KIND.room, mine: true, content: { content: 'ok' } }));
+  const answers = [stored[0]];
+  const first = await chatIn(t, browser, { kind: KIND.room, answer: () => answers.shift() ?? never() });
+  for (let n = 0; n < 3; n++) first.say('ok');
+  await settle();
+  first.stop();
+  await settle();
+
+  assert.deepEqual((await chatIn(t, browser, { kind: KIND.room, history: stored })).sent(), ['ok']);
+});
+
+test('the next chat repeats the changes that the node has not confirmed, in order', async (t) => {
+  const browser = newBrowser();
+  const first = await chatIn(t, browser, { answer: never });
+  first.unconfirmed.change({ change: 'edit', message: message(1), content: { content: 'better' } });
+  first.unconfirmed.change({ change: 'react', message: message(2), emoji: '👍', isOn: true });
+  first.unconfirmed.change({ change: 'remove', message: message(3) });
+  first.unconfirmed.change({ change: 'recall', message: message(4) });
+  first.stop();
+  await settle();
+
+  const next = await chatIn(t, browser);
+  const asked = next.client.asked.map(([name, { id }, ...rest]) => [name, id, ...rest]);
+  assert.deepEqual(asked, [
+    ['edit', 'm001', { content: 'better' }],
+    ['react', 'm002', '👍', true],
+    ['deleteForMe', 'm003'],
+    ['recall', 'm004'],
+  ]);
+  assert.ok(isEmpty(browser));
+});
+
+test('what a tab of 0.6 has stored is sent once, also if that tab was duplicated', async (t) => {
+  const browser = newBrowser();
+  const ids = [0, 1, 2].map((n) => `${Date.now()}-${n}`);
+  const common = { user: 'ann', key: '1:bo', type: 'RC:TxtMsg', stage: 'held' };
+  const file = { name: 'a', field: 'imageUri', size: 1 };
+  const list = [
+    { ...common, id: ids[0], type: 'RC:ImgMsg', content: {}, stage: 'queued', file },
+    { ...common, id: ids[1], content: { content: 'after' } },
+    { ...common, id: ids[2], content: { content: 'in the draft' }, isDraft: true },
+  ];
+  const tabs = [newStorage(), newStorage()];
+  for (const tab of tabs) tab.setItem('hongyan.uploads', JSON.stringify(list));
+  tabs[0].setItem('hongyan.recalls', JSON.stringify([{ kind: 1, target: 'bo', id: 'm1', cid: 'c1', user: 'ann' }]));
+  browser.storage.setItem('hongyan.uploads.files', '1');
+  browser.rows.set(ids[0], { key: ids[0], blob: new Blob(['a']) });
+
+  const first = await chatIn(t, browser, { tab: tabs[0] });
+  await first.end(0);
+  assert.deepEqual([first.sent(), first.client.requests('recall')[0][0].cid], [['a', 'after'], 'c1']);
+  first.stop();
+  await settle();
+  assert.deepEqual((await chatIn(t, browser, { tab: tabs[1] })).items(), []);
+});
+
 test('the next chat sends the photos that a chatroom has not stored', async (t) => {
-  const tab = newTab();
-  const first = await chatIn(t, tab, { kind: KIND.room, answer: never });
+  const browser = newBrowser();
+  const first = await chatIn(t, browser, { kind: KIND.room, answer: never });
   for (const [n, name] of ['a', 'b', 'c'].entries()) {
     first.attach(name);
     await first.end(n);
@@ -101,15 +208,15 @@ test('the next chat sends the photos that a chatroom has not stored', async (t) 
   await settle();
 
   const history = [message(1, { mine: true, content: { imageUri: 'a' } })];
-  const next = await chatIn(t, tab, { kind: KIND.room, history });
+  const next = await chatIn(t, browser, { kind: KIND.room, history });
   await settle();
-  assert.deepEqual([next.sent(), tab.isEmpty()], [['b', 'c'], true]);
+  assert.deepEqual([next.sent(), isEmpty(browser)], [['b', 'c'], true]);
 });
 
 test('the photos of a chatroom that the chat has left come back with it', async (t) => {
   let refuse;
   const answer = () => new Promise((_, reject) => (refuse = reject));
-  const chat = await chatIn(t, newTab(), { kind: KIND.room, answer });
+  const chat = await chatIn(t, newBrowser({ hasDatabase: false }), { kind: KIND.room, answer });
   for (const name of ['waits', 'uploads']) chat.attach(name);
   await chat.end(0);
 
@@ -129,29 +236,29 @@ test('the photos of a chatroom that the chat has left come back with it', async 
 });
 
 test('the next chat leaves a message to the SDK, which keeps it', async (t) => {
-  const tab = newTab();
-  const first = await chatIn(t, tab, { answer: never });
+  const browser = newBrowser();
+  const first = await chatIn(t, browser, { answer: never });
   first.attach('a');
   await first.end(0);
   first.stop();
   await settle();
-  assert.deepEqual([first.sent(), (await chatIn(t, tab)).items()], [['a'], []]);
+  assert.deepEqual([first.sent(), (await chatIn(t, browser)).items()], [['a'], []]);
 });
 
 test('a refused photo stays with its reason and its end, until it is sent', async (t) => {
   for (const kind of [KIND.private, KIND.room]) {
-    const tab = newTab();
+    const browser = newBrowser();
     const refusal = Object.assign(error('policy_daily_writes'), { reason: 'Enough', retryAfter: 3_600_000 });
-    const first = await chatIn(t, tab, { kind, answer: refusal });
+    const first = await chatIn(t, browser, { kind, answer: refusal });
     first.attach('a');
     await first.end(0);
     first.stop();
     await settle();
 
-    const next = await chatIn(t, tab, { kind });
+    const next = await chatIn(t, browser, { kind });
     const shown = ({ items }) => items().map(({ state, error, reason, retryAt }) => [state, error, reason, retryAt]);
     assert.deepEqual([shown(next), next.sent()], [shown(first), []]);
     await next.uploads.retry(next.items()[0]);
-    assert.deepEqual([next.sent(), tab.isEmpty()], [['a'], true]);
+    assert.deepEqual([next.sent(), isEmpty(browser)], [['a'], true]);
   }
 });

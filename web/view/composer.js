@@ -30,7 +30,8 @@ import { askFiles } from './composer/send-files.js';
  * @property {string[]} [alerts] users whom the message mentions without naming them
  * @property {string} [text] replaces the draft meanwhile
  * @property {Mention[]} [mentions] those in `text`
- * @property {(content: {content: string}) => void} [send] default: as a reply
+ * @property {import('../service/unconfirmed.js').MessageRef} [edits] the message that `text` replaces; default: it is a reply
+ * @property {boolean} [isRefused] the node has refused this edit. It is kept until it is sent again
  */
 
 /**
@@ -48,6 +49,10 @@ import { askFiles } from './composer/send-files.js';
  * @property {() => void} editLast the up arrow was pressed there
  * @property {(key: string) => Subject | null} reply what the draft of a conversation replies to
  * @property {(key: string, reply: Subject | null) => void} keepReply
+ * @property {(key: string) => Subject | null} openEdit the edit with which the user has left a conversation
+ * @property {(key: string, id: string | undefined) => void} keepOpenEdit
+ * @property {(id: string, edit: Subject | null) => void} keepEdit
+ * @property {(message: import('../service/unconfirmed.js').MessageRef, typed: Subject, content: {content: string}) => void} edit sends it
  * @property {(key: string, id: unknown) => string} thumbnail of a message, in base64, or ''
  */
 
@@ -64,6 +69,8 @@ export class Composer {
   #picker = null;
   #focus;
   #key = '';
+  /** Open dialogs with chosen files. */
+  #dialogs = 0;
   /** @type {Subject | null} */
   #subject = null;
   /** The draft, while the field has the text of a subject. @type {{text: string, mentions: Mention[]} | null} */
@@ -95,7 +102,7 @@ export class Composer {
     this.input.addEventListener('keydown', (e) => this.#keydown(e));
     this.input.addEventListener('input', () => {
       this.resize();
-      if (this.#aside !== null) return;
+      if (this.#subject?.edits) return this.actions.keepEdit(this.#subject.edits.id, this.#typed(this.#subject));
       this.actions.draft(this.#key, this.input.value, this.mentions.chosen);
       if (this.input.value.trim()) this.#typing('RC:TxtMsg');
     });
@@ -135,8 +142,8 @@ export class Composer {
     this.discardRecording();
     this.#picker?.close();
     this.#key = key;
-    this.#setSubject(this.actions.reply(key));
-    this.mentions.setText(draft, this.actions.mentions(key, draft));
+    this.#aside = { text: draft, mentions: this.actions.mentions(key, draft) };
+    this.#setSubject(this.actions.openEdit(key) ?? this.actions.reply(key));
     this.resize();
   }
 
@@ -144,12 +151,20 @@ export class Composer {
   about(subject) {
     // After an edit, the draft returns with its reply, and so with its audience.
     const next = subject ?? (this.isEditing ? this.actions.reply(this.#key) : null);
+    // An edit that gives way to another subject returns when the user edits its message again.
+    if (!subject && this.#subject?.edits && !this.#subject.isRefused) this.actions.keepEdit(this.#subject.edits.id, null);
+    this.actions.keepOpenEdit(this.#key, next?.edits?.id);
     this.#setSubject(next);
-    if (!next?.send) this.actions.keepReply(this.#key, next);
+    if (!next?.edits) this.actions.keepReply(this.#key, next);
     this.resize();
     // Who chooses to reply or to edit wants to type.
     if (subject) this.focus();
     else this.#focus.resume();
+  }
+
+  /** An edit with the text that the field has now. @param {Subject} edit @returns {Subject} */
+  #typed(edit) {
+    return { ...edit, text: this.input.value, mentions: this.mentions.chosen };
   }
 
   /** Shows a draft that another tab has changed. @param {string} key @param {string} draft */
@@ -179,7 +194,7 @@ export class Composer {
     setText(byId('subject-title', HTMLElement), subject ? subject.title || this.ui.t('message.directed') : '');
     setText(byId('subject-text', HTMLElement), subject?.preview ?? '');
     const quote = byId('subject-text', HTMLElement).parentElement;
-    const quoted = subject && !subject.send ? objectOf(subject.fields).referMsgUid : undefined;
+    const quoted = subject && !subject.edits ? objectOf(subject.fields).referMsgUid : undefined;
     quote?.querySelector('img')?.remove();
     quote?.prepend(quotePicture(this.actions.thumbnail(this.#key, quoted)) ?? '');
   }
@@ -189,8 +204,13 @@ export class Composer {
     if (!this.#subject?.options?.to) this.actions.typing(what);
   }
 
+  /** Whether it has chosen files or a running recording, which nothing stores yet. */
+  get isBusy() {
+    return this.#dialogs > 0 || this.#recorder !== null;
+  }
+
   get isEditing() {
-    return Boolean(this.#subject?.send);
+    return Boolean(this.#subject?.edits);
   }
 
   focus() {
@@ -260,7 +280,7 @@ export class Composer {
       toast(t('compose.long', { size: bytes(size, this.ui.texts.locale), limit: bytes(CONTENT_LIMIT, this.ui.texts.locale) }));
       return;
     }
-    if (this.#subject?.send) this.#subject.send(content);
+    if (this.#subject?.edits) this.actions.edit(this.#subject.edits, this.#typed(this.#subject), content);
     else this.actions.send('referMsg' in content ? 'RC:ReferenceMsg' : 'RC:TxtMsg', content, this.#subject?.options);
     this.#picker?.close();
     this.mentions.setText('');
@@ -286,7 +306,8 @@ export class Composer {
   /** @param {File[]} files */
   async #attach(files) {
     const key = this.#key;
-    const { files: chosen, caption } = await askFiles(this.ui, files);
+    this.#dialogs++;
+    const { files: chosen, caption } = await askFiles(this.ui, files).finally(() => this.#dialogs--);
     if (chosen.length) {
       const { fields, options } = this.#takeReply(key);
       this.actions.attach(key, chosen, { ...fields, ...(caption && { caption }) }, options);

@@ -104,11 +104,24 @@ export class Recorder extends EventTarget {
     if (this.seconds < 0.6 || !this.#parts.length) throw new RecordError('short');
     const samples = await samplesOf(new Uint8Array(await new Blob(this.#parts).arrayBuffer()));
     const duration = Math.max(1, Math.min(MAX_SECONDS, Math.round(samples.length / AMR_RATE)));
-    return { duration, convert: async (signal, taken) => ({ content: toBase64(await toAmr(this.ui, samples, taken, signal)), duration }) };
+    return { duration, samples: new Blob([samples.slice()]) };
   }
 
   cancel() {
     this.#halt();
     this.#recorder = null;
   }
+}
+
+/**
+ * Lets a node convert a recording.
+ *
+ * @param {Ui} ui
+ * @param {Blob} samples of a `Recording`
+ * @param {number} taken bytes of the message's other fields
+ * @param {AbortSignal} signal
+ * @returns {Promise<string>} AMR in base64
+ */
+export async function encode(ui, samples, taken, signal) {
+  return toBase64(await toAmr(ui, new Float32Array(await samples.arrayBuffer()), taken, signal));
 }

@@ -218,7 +218,7 @@ describe('the element', () => {
     await uma.page.reload();
     await uma.event('ready');
     await uma.run((chat) => chat.open());
-    assert.equal(await uma.page.inputValue('#input'), 'written offline');
+    await uma.marked('written offline', 'Not sent');
   });
 
   it('lets a user write as soon as a message shows that the back end has added them to the group', async (t) => {

@@ -7,6 +7,7 @@
 
 import { Hongyan } from '../../../sdk/js/hongyan.js';
 import { memoryStorage } from '../../../sdk/js/storage.js';
+import { newBrowser } from '../../../web/test/support/queue.js';
 import { QUICK } from '../../support/sdk-client.js';
 import { jwt } from '../../support/signing.js';
 import { ifLate, until } from '../../support/wait.js';
@@ -28,6 +29,8 @@ export class Visit {
   /** The errors with which the SDK has given up messages. */
   failures = [];
   hasWaited = false;
+  /** What the tabs of the chat page share. */
+  browser = newBrowser();
   #messages = 0;
   #storage = memoryStorage();
   #outage = Promise.resolve();
@@ -51,10 +54,23 @@ export class Visit {
     this.#outage = this.#outage.then(() => this.line.lose(deafMs, downMs));
   }
 
+  /** Returns the link of the file. */
+  async upload(bytes, options) {
+    const { url } = await this.client.upload(new Blob([bytes]), options);
+    this.files.set(url, bytes);
+    return url;
+  }
+
+  /** The number of the next message, which `target` expects from now on. */
+  number(target) {
+    this.#messages += 1;
+    this.sent.get(target).push(this.#messages);
+    return this.#messages;
+  }
+
   /** Never rejects. Like a person, most callers do not wait for the answer. */
   send(target, type, content) {
-    const number = (this.#messages += 1);
-    this.sent.get(target).push(number);
+    const number = this.number(target);
     return this.client
       .send({ kind: 1, target, type, content: { ...content, number } })
       .catch((error) => this.failures.push(error));

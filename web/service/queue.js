@@ -1,0 +1,266 @@
+/**
+ * The durable queue: all that the user has sent or asked for, and that neither the node nor the SDK has stored.
+ * uploads.js puts messages into it, and unconfirmed.js changes of messages.
+ *
+ * Each *entry* has its own key in `localStorage`, so tabs never overwrite each other, and its file in IndexedDB.
+ * An entry names a lock. The chat that holds the lock works on the entry, and when that chat ends, any other one of the
+ * user *adopts* it. A *chat* is one instance of the user interface: a reload, a tab or an element makes a new one.
+ *
+ * Invariants:
+ * - The entries that a chat adds to one *lane* share a lock, so one chat adopts them all, in their order.
+ * - A lock outlasts its entries, because another tab learns of their removal only after a delay.
+ */
+
+import { Locks, randomName, webLocks } from '../../sdk/js/storage/locks.js';
+import { local } from '../base/storage.js';
+import { ENTRY, entriesIn, HAS_FILES, listIn, openFiles, RECALLS, UPLOADS } from './stored.js';
+
+/**
+ * @typedef {object} Place what the queue adds to a value
+ * @property {string} id
+ * @property {string} [owner] as in `Keeping`
+ * @property {string} user
+ * @property {string} lane the key of a conversation, or `CHANGES`
+ * @property {string} lock
+ * @property {number} order
+ * @property {boolean} [isFromTab] release 0.6 has stored it in a tab, so a duplicate of that tab can have it, too
+ *
+ * @typedef {Place & Record<string, any>} Entry
+ *
+ * @typedef {object} Worker
+ * @property {(entry: any) => boolean} wants whether this chat can work on an entry now
+ * @property {(entry: any, blob?: Blob) => unknown} adopt the next entry waits for its result
+ */
+
+/** The lane of edits, reactions, recalls and deletions. */
+export const CHANGES = 'changes';
+
+/** Larger files are not copied, bytes. */
+const MAX_SIZE = 20_000_000;
+/** A file without an entry is deleted after this time, ms. */
+const MAX_AGE = 24 * 3_600_000;
+/** Pause before the next look at entries that this chat could not adopt, ms. */
+const ADOPTION_PAUSE = 1000;
+
+/** The id begins with the time, so the ids tell which files are old. */
+export const newEntryId = () => randomName(`${Date.now()}-`);
+
+export class Queue {
+  #keeping;
+  #store;
+  #storage;
+  #locks = new Locks(local, webLocks());
+  #files;
+  /** The locks of this chat, by name. @type {Map<string, Promise<(() => void) | null>>} */
+  #held = new Map();
+  /** By lane, the lock for new entries. @type {Map<string, string>} */
+  #lanes = new Map();
+  /** The entries on which this chat works, by id. @type {Map<string, Place>} */
+  #own = new Map();
+  /** @type {Worker[]} */
+  #workers = [];
+  #order = 0;
+  /** Settles when the last look for entries has ended. */
+  #adopting = Promise.resolve();
+  /** @type {ReturnType<typeof setTimeout> | undefined} */
+  #timer;
+  #stopped = new AbortController();
+
+  /**
+   * @param {import('./stored.js').Keeping} keeping
+   * @param {import('../model/store.js').Store} store
+   * @param {{storage: import('../base/storage.js').SafeStorage, files: ReturnType<typeof openFiles>}} [browser]
+   */
+  constructor(keeping, store, { storage, files } = { storage: local, files: openFiles() }) {
+    this.#files = files;
+    this.#keeping = keeping;
+    this.#store = store;
+    this.#storage = storage;
+  }
+
+  /** @param {string} lane @param {string} id @param {object} value @param {Blob} [blob] */
+  add(lane, id, value, blob) {
+    if (this.#stopped.signal.aborted || !this.#keeping.isValid()) return;
+
+    const lock = this.#lanes.get(lane) ?? randomName('queue-');
+    this.#lanes.set(lane, lock);
+    this.#acquire(lock);
+
+    const place = this.#placeOf(lane, id, lock);
+    this.#own.set(id, place);
+    this.#write(place, value);
+    if (blob && blob.size <= MAX_SIZE) this.#putFile({ key: id, blob, owner: place.owner });
+  }
+
+  /** Does not bring back an entry that a logout in another tab has removed. @param {string} id @param {object} value */
+  update(id, value) {
+    const place = this.#own.get(id);
+    if (place && this.#storage.getItem(ENTRY + id)) this.#write(place, value);
+  }
+
+  /** @param {string} id */
+  remove(id) {
+    const place = this.#own.get(id);
+    if (!place) return;
+
+    this.#own.delete(id);
+    this.#storage.removeItem(ENTRY + id);
+    if (place.isFromTab) this.#putFile({ key: id, hasEnded: true });
+    else if (this.#storage.getItem(HAS_FILES)) this.#transact('readwrite', (table) => table.delete(id));
+  }
+
+  /** Removes the entries of this chat, because the user logs out. */
+  clear() {
+    for (const id of this.#own.keys()) this.remove(id);
+  }
+
+  /** Leaves an entry to the next chat that wants it, which can be this one. @param {string} id */
+  release(id) {
+    const place = this.#own.get(id);
+    if (!place) return;
+
+    this.#own.delete(id);
+    if (![...this.#own.values()].some(({ lock }) => lock === place.lock)) this.#unlock(place.lock);
+    this.#adoptLater();
+  }
+
+  /**
+   * Hands the entries of chats that have ended to the workers, now and from now on.
+   * @param {Worker[]} workers
+   */
+  async start(workers) {
+    this.#workers = workers;
+    const onStorage = (/** @type {StorageEvent} */ e) => e.key?.startsWith(ENTRY) && this.#adoptLater();
+    globalThis.addEventListener?.('storage', onStorage, { signal: this.#stopped.signal });
+
+    this.#takeFromTab();
+    await this.#adoptNow();
+    await this.#deleteOldFiles();
+  }
+
+  /** Leaves all entries to the next chat. */
+  stop() {
+    this.#stopped.abort();
+    clearTimeout(this.#timer);
+    this.#own.clear();
+    for (const lock of this.#held.keys()) this.#unlock(lock);
+  }
+
+  #adoptLater() {
+    if (!this.#stopped.signal.aborted) this.#timer ??= setTimeout(() => this.#adoptNow(), ADOPTION_PAUSE);
+  }
+
+  #adoptNow() {
+    clearTimeout(this.#timer);
+    this.#timer = undefined;
+    this.#adopting = this.#adopting.then(() => this.#adoptAll());
+    return this.#adopting;
+  }
+
+  async #adoptAll() {
+    const wanted = this.#foreign().filter((entry) => this.#workers.some((worker) => worker.wants(entry)));
+    const workers = new Map(wanted.map((entry) => [entry.lock, this.#workers.find((one) => one.wants(entry))]));
+    for (const lock of workers.keys()) {
+      if (this.#stopped.signal.aborted || (await this.#acquire(lock))) continue;
+      this.#unlock(lock);
+      workers.delete(lock);
+    }
+
+    // Read again, because the last holder of a lock has worked on its entries until now.
+    for (const entry of this.#foreign()) {
+      const worker = workers.get(entry.lock);
+      if (worker) await this.#adopt(entry, worker);
+    }
+    if (this.#foreign().length > 0) this.#adoptLater();
+  }
+
+  /** @param {Entry} entry @param {Worker} worker */
+  async #adopt(entry, worker) {
+    const { id, owner, user, lane, lock, order, isFromTab } = entry;
+    const hasRow = (entry.file || isFromTab) && this.#storage.getItem(HAS_FILES);
+    /** @type {import('./stored.js').FileRow | undefined} */
+    const row = hasRow ? await this.#transact('readonly', (table) => table.get(id)) : undefined;
+    if (!this.#held.has(lock)) return; // the chat has ended, or has released the lane meanwhile
+
+    this.#own.set(id, { id, owner, user, lane, lock, order, isFromTab });
+    if (row?.hasEnded) this.remove(id);
+    else await worker.adopt(entry, row?.blob);
+  }
+
+  /** The user's entries on which this chat does not work, oldest first. */
+  #foreign() {
+    if (this.#stopped.signal.aborted) return [];
+    const entries = entriesIn(this.#storage, this.#keeping.owner);
+    return entries.filter(({ id, user }) => user === this.#store.people.me.id && !this.#own.has(id));
+  }
+
+  /** Moves what release 0.6 has stored for this tab into the queue. */
+  #takeFromTab() {
+    const { tab } = this.#keeping;
+    // The stored draft already contains a text with `isDraft`.
+    const messages = listIn(tab, UPLOADS).filter(({ isDraft }) => !isDraft);
+    for (const message of messages) {
+      // A tab that still runs 0.6 holds this lock.
+      const lock = `upload ${messages.find(({ key }) => key === message.key).id}`;
+      this.#write({ ...this.#placeOf(message.key, message.id, lock), user: message.user, isFromTab: true }, message);
+    }
+    for (const { user, ...message } of listIn(tab, RECALLS)) {
+      const place = this.#placeOf(CHANGES, `recall-${message.id}`, `recall ${message.id}`);
+      this.#write({ ...place, user }, { change: 'recall', message });
+    }
+    for (const name of [UPLOADS, RECALLS]) tab.removeItem(name);
+  }
+
+  async #deleteOldFiles() {
+    if (!this.#storage.getItem(HAS_FILES)) return;
+
+    /** @type {string[]} */
+    const ids = (await this.#transact('readonly', (table) => table.getAllKeys())) ?? [];
+    const isOld = (/** @type {string} */ id) => parseInt(id) < Date.now() - MAX_AGE;
+    for (const id of ids.filter(isOld)) {
+      if (!this.#storage.getItem(ENTRY + id)) await this.#transact('readwrite', (table) => table.delete(id));
+    }
+
+    const isUnused = ids.length === 0 && !this.#storage.keys().some((key) => key.startsWith(ENTRY));
+    if (isUnused) this.#storage.removeItem(HAS_FILES);
+  }
+
+  /** @param {string} lane @param {string} id @param {string} lock @returns {Place} */
+  #placeOf(lane, id, lock) {
+    this.#order = Math.max(Date.now(), this.#order + 1);
+    return { id, owner: this.#keeping.owner, user: this.#store.people.me.id, lane, lock, order: this.#order };
+  }
+
+  /** @param {Place} place @param {object} value */
+  #write(place, value) {
+    this.#storage.setItem(ENTRY + place.id, JSON.stringify({ ...value, ...place }));
+  }
+
+  /** @param {string} name */
+  #acquire(name) {
+    if (!this.#held.has(name)) this.#held.set(name, this.#locks.acquire(name));
+    return this.#held.get(name);
+  }
+
+  /** @param {string} name */
+  async #unlock(name) {
+    const lock = this.#held.get(name);
+    this.#held.delete(name);
+    for (const [lane, used] of this.#lanes) if (used === name) this.#lanes.delete(lane);
+    (await lock)?.();
+  }
+
+  /** @param {import('./stored.js').FileRow} row */
+  #putFile(row) {
+    this.#storage.setItem(HAS_FILES, '1');
+    this.#transact('readwrite', (table) => table.put(row));
+  }
+
+  /**
+   * The result is undefined if IndexedDB is blocked or full.
+   * @type {import('../../sdk/js/storage/table.js').Table['transact']}
+   */
+  #transact(mode, operation) {
+    return this.#files.transact(mode, operation).catch(() => undefined);
+  }
+}
