@@ -207,8 +207,8 @@ export class Uploads {
   /** @param {Item} item @param {Blob} samples @returns {Job} */
   #recordingJob(item, samples) {
     const run = async (/** @type {Transfer} */ { signal }) => {
-      const { content, duration, ...fields } = item.content;
-      return { ...fields, content: await this.#helpers.encode(samples, sizeOf(fields), signal), duration };
+      const sound = await this.#helpers.encode(samples, sizeOf(item.content), signal);
+      return { ...item.content, content: sound };
     };
     return { ...newJob(item, 'queued'), file: { name: '', field: 'content', size: 0, isRecording: true }, run };
   }
