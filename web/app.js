@@ -377,7 +377,7 @@ async function begin() {
 }
 
 function drawLanguage() {
-  document.documentElement.lang = texts.locale;
+  document.documentElement.lang = texts.lang;
   document.documentElement.dir = texts.direction;
   document.title = t('app');
   ui.applyTexts();

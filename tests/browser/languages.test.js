@@ -55,6 +55,8 @@ describe('the language of the element', () => {
 
     await visitor.run((chat) => void (chat.lang = 'ar'));
     await visitor.page.locator('.frame[dir=rtl][lang=ar]').getByPlaceholder('كتابة رسالة').waitFor();
+    await visitor.run((chat) => void (chat.lang = 'he'));
+    await visitor.page.locator('.frame[dir=ltr][lang=en]').getByPlaceholder('Write a message').waitFor();
     await visitor.leave();
   });
 
@@ -147,5 +149,9 @@ describe('the language of the chat page', () => {
     await toast(/./);
     assert.equal(await choice.inputValue(), 'ar');
     assert.equal(await page.evaluate("localStorage.getItem('hongyan.language')"), 'ar');
+
+    await page.evaluate("localStorage.setItem('hongyan.language', 'ko')");
+    await page.reload();
+    await page.locator('html[dir=ltr][lang=en] #chat').waitFor();
   });
 });
