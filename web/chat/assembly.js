@@ -3,7 +3,7 @@
  * order, and stops them.
  */
 
-import { Client } from '../../sdk/js/api/client.js';
+import { Client } from '../../sdk/js/host/client.js';
 import { Actions } from '../actions.js';
 import { listen } from '../base/events.js';
 import { Visibility } from '../base/visibility.js';

@@ -12,7 +12,7 @@ import { canWrite } from '../model/permission.js';
 import { audienceOf, referenceTo } from '../model/replies.js';
 import { messageEntries } from './moderation.js';
 import { parts } from '../parts.js';
-import { sameEmoji } from '../../sdk/js/amendments.js';
+import { sameEmoji } from '../../sdk/js/host/values.js';
 import { confirm } from '../view/dialogs.js';
 import { pictureSource } from '../view/media.js';
 import { player } from '../view/media/player.js';

@@ -5,7 +5,7 @@
  * be two users.
  */
 
-import { appOf, expiryOf } from '../../sdk/js/token.js';
+import { appOf, expiryOf } from '../../sdk/js/host/values.js';
 import { local, session } from '../base/storage.js';
 
 const LOGIN = 'hongyan.login';

@@ -11,7 +11,7 @@
  * - A lock outlasts its entries, because another tab learns of their removal only after a delay.
  */
 
-import { Locks, randomName, webLocks } from '../../sdk/js/storage/locks.js';
+import { Locks, randomName, webLocks } from '../../sdk/js/host/storage.js';
 import { local } from '../base/storage.js';
 import { ENTRY, entriesIn, HAS_FILES, listIn, openFiles, RECALLS, UPLOADS } from './stored.js';
 
@@ -258,7 +258,7 @@ export class Queue {
 
   /**
    * The result is undefined if IndexedDB is blocked or full.
-   * @type {import('../../sdk/js/storage/table.js').Table['transact']}
+   * @type {import('../../sdk/js/host/storage.js').Table['transact']}
    */
   #transact(mode, operation) {
     return this.#files.transact(mode, operation).catch(() => undefined);

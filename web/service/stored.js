@@ -2,9 +2,7 @@
  * The keys under which a chat keeps its state in the browser, and the removal of that state.
  */
 
-import { Overflow } from '../../sdk/js/storage/overflow.js';
-import { Table } from '../../sdk/js/storage/table.js';
-import { Store } from '../../sdk/js/storage.js';
+import { Overflow, Store, Table } from '../../sdk/js/host/storage.js';
 import { DATABASES, local } from '../base/storage.js';
 
 /** @typedef {import('../base/storage.js').SafeStorage} SafeStorage */

@@ -19,7 +19,7 @@ import { CHANGES, newEntryId } from './queue.js';
 import { fileIn, hasFile, mustWait } from './upload-rules.js';
 
 /** @typedef {import('../model/types.js').Item} Item */
-/** @typedef {import('../../sdk/js/message.js').SendOptions} SendOptions */
+/** @typedef {import('../../sdk/js/host/types.js').SendOptions} SendOptions */
 
 /**
  * @typedef {object} Attachment

@@ -17,7 +17,7 @@ import { askFiles } from './composer/send-files.js';
 /** @typedef {import('./ui.js').Ui} Ui */
 
 /** @typedef {import('../model/mentions.js').Mention} Mention */
-/** @typedef {import('../../sdk/js/message.js').SendOptions} SendOptions */
+/** @typedef {import('../../sdk/js/host/types.js').SendOptions} SendOptions */
 
 /**
  * The message that the user replies to or edits.
