@@ -378,7 +378,7 @@ export class Composer {
     const bar = byId('record-bar', HTMLProgressElement);
     setText(note, '');
     const draw = () => {
-      setText(time, duration(recorder.seconds));
+      setText(time, this.ui.t.number(duration(recorder.seconds)));
       bar.value = recorder.fullness;
     };
     draw();

@@ -5,6 +5,7 @@
  */
 
 import { fullTime } from '../../format.js';
+import { directionOf } from '../../language/direction.js';
 import { KIND } from '../../model/conversation.js';
 import { dialog } from '../dialogs.js';
 import { h, iconButton } from '../dom.js';
@@ -129,7 +130,7 @@ export function showPins(contacts, key) {
       'span',
       { class: 'person-text' },
       h('span', { class: 'person-name' }, person.name),
-      h('span', { class: 'request-text', dir: 'auto' }, text),
+      h('span', { class: 'request-text', dir: directionOf(text) }, text),
     );
     const onclick = () => jump(id);
     const button = h(
