@@ -2,8 +2,8 @@
  * Starts the page: language, login, then the chat (page.js). ARCHITECTURE.md in this directory explains the whole.
  */
 
-import { Link } from '../sdk/js/link.js';
-import { appOf, ownerOf } from '../sdk/js/token.js';
+import { Link } from '../sdk/js/host/link.js';
+import { appOf, backoff, ownerOf } from '../sdk/js/host/values.js';
 import { Back } from './page/back.js';
 import { isSupported } from './page/browsers.js';
 import { code, isPassing } from './base/errors.js';
@@ -290,7 +290,7 @@ async function stop({ logout = false } = {}) {
   page?.stop();
   if (logout) navigator.clearAppBadge?.().catch(() => {});
   if (logout) await page?.client.disablePush(); // also if the page has not been connected
-  own?.driver.disconnect();
+  own?.disconnect();
 }
 
 /** Shows that the server refuses a login which the browser keeps. @param {import('./service/login.js').Login} account @param {string} error */
@@ -311,11 +311,12 @@ async function suspend(account, error) {
 /** Tries a refused login with growing pauses, until the user begins another attempt. @param {import('./service/login.js').Login} account */
 async function reloadWhenAdmitted(account) {
   const probe = new Link({ url: home() });
-  for (let pause = FIRST_PAUSE; ; pause = Math.min(2 * pause, MAX_PAUSE)) {
+  for (let pauses = 0; ; pauses++) {
+    const pause = backoff(pauses, FIRST_PAUSE, MAX_PAUSE);
     await new Promise((resolve) => setTimeout(resolve, pause * (0.5 + Math.random() / 2)));
     if (current !== account) return;
     const error = await probe.connect(account.token).then(() => '', code);
-    if (current !== account) return probe.driver.disconnect();
+    if (current !== account) return probe.disconnect();
     if (!outlasts(account, error)) return back.reload();
   }
 }
