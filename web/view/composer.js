@@ -2,6 +2,7 @@
  * The field for new messages: text with mentions, emoji, files and recordings.
  */
 
+import { directionOf } from '../language/direction.js';
 import { h, isComposing, setText } from './dom.js';
 import { code } from '../base/errors.js';
 import { bytes, duration } from '../format.js';
@@ -192,8 +193,10 @@ export class Composer {
     else this.mentions.setText(subject.text, subject.mentions);
     byId('subject', HTMLElement).hidden = !subject;
     setText(byId('subject-title', HTMLElement), subject ? subject.title || this.ui.t('message.directed') : '');
-    setText(byId('subject-text', HTMLElement), subject?.preview ?? '');
-    const quote = byId('subject-text', HTMLElement).parentElement;
+    const words = byId('subject-text', HTMLElement);
+    setText(words, subject?.preview ?? '');
+    words.dir = directionOf(subject?.preview ?? '');
+    const quote = words.parentElement;
     const quoted = subject && !subject.edits ? objectOf(subject.fields).referMsgUid : undefined;
     quote?.querySelector('img')?.remove();
     quote?.prepend(quotePicture(this.actions.thumbnail(this.#key, quoted)) ?? '');
