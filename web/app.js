@@ -5,7 +5,7 @@
 import { Link } from '../sdk/js/host/link.js';
 import { appOf, backoff, ownerOf } from '../sdk/js/host/values.js';
 import { Back } from './page/back.js';
-import { isSupported } from './page/browsers.js';
+import { isSupported } from './base/browsers.js';
 import { code, isPassing } from './base/errors.js';
 import { Texts } from './language/language.js';
 import { countText, parseKey } from './model/conversation.js';

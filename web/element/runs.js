@@ -7,7 +7,7 @@
 
 import { nodeUrl } from '../../sdk/js/host/link.js';
 import { identityOf } from '../../sdk/js/host/values.js';
-import { isSupported } from '../page/browsers.js';
+import { isSupported } from '../base/browsers.js';
 import { Visibility } from '../base/visibility.js';
 import { DeviceUser } from './device/device-user.js';
 import { Offline } from './device/offline.js';

@@ -4,7 +4,7 @@
  * boot.js has found the host, and reports it if this script does not start.
  */
 
-import { isSupported } from '../page/browsers.js';
+import { isSupported } from '../base/browsers.js';
 import { HongyanChat } from '../element/element.js';
 import { Bridge } from './bridge.js';
 import { EmbeddedChat } from './chat.js';
