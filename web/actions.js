@@ -6,7 +6,6 @@
 import { keyOf, KIND, parseKey } from './model/conversation.js';
 import { EVERYBODY, matching } from './model/mentions.js';
 import { canWrite } from './model/permission.js';
-import { conversationEntries, penaltyEntries, personEntries } from './chat/moderation.js';
 import { parts } from './parts.js';
 import { explainOutside } from './chat/rooms.js';
 import { confirm } from './view/dialogs.js';
@@ -15,6 +14,12 @@ import { siteActions } from './view/menu.js';
 import { fullName } from './view/thread/subject.js';
 
 /** @typedef {import('./model/types.js').Conversation} Conversation */
+
+/**
+ * @typedef {import('./chat/assembly.js').Needs<'ui' | 'sdk' | 'host' | 'store' | 'views' | 'chat' | 'names' |
+ *   'groups' | 'rooms' | 'search' | 'memory' | 'uploads' | 'unconfirmed' | 'navigation' | 'contacts' | 'features'>}
+ *   Needs
+ */
 
 /** Users whose names are requested for the list of reactions. Further ones are listed with their ids. */
 const NAMED_REACTORS = 1000;
@@ -25,7 +30,7 @@ export class Actions {
   /** @type {import('./view/search.js').SearchView | undefined} */
   #searchView;
 
-  /** @param {import('./chat/assembly.js').Page} page with its services */
+  /** @param {Needs} page */
   constructor(page) {
     this.page = page;
     this.ui = page.ui;
@@ -76,17 +81,6 @@ export class Actions {
   /** Opens the dialog for a friend request. @param {string} user */
   befriend(user) {
     this.#contactsDialog((views, contacts) => views.askFriend(contacts, user));
-  }
-
-  /** Report, for a person. @param {string} user */
-  reports(user) {
-    return personEntries(this.page, user);
-  }
-
-  /** What the menu of the settings has about contacts. @returns {import('./view/menu.js').Action[]} */
-  ownCard() {
-    const run = () => this.#contactsDialog((views, contacts) => views.editCard(contacts));
-    return this.page.contacts.isOffered && this.store.rights.grants('profile') ? [{ label: this.ui.t('card.own'), icon: 'eye', run }] : [];
   }
 
   // ---- starting conversations ----
@@ -257,13 +251,8 @@ export class Actions {
       write: this.page.store.only || !ui.has('new-chat') ? null : (user) => this.write(user),
       card: this.page.contacts.isOffered ? (user) => this.card(user) : null,
       person: (user, otherwise) => this.person(user, key, otherwise),
-      penalties: (user) => this.penalties({ place: c, user }),
+      penalties: (user) => this.page.features.menuEntries('member', { place: c, user }),
     }));
-  }
-
-  /** Mute and Ban for somebody in a list of people. @param {import('./view/moderation.js').Offender} offender */
-  penalties(offender) {
-    return penaltyEntries(this.page, offender);
   }
 
   // ---- settings ----
@@ -278,7 +267,7 @@ export class Actions {
     const partner = store.people.partner(c);
     const actions = siteActions(ui.site.conversationActions(key));
     const person = partner || store.people.formerPartner(c);
-    const reports = person ? this.reports(person) : [];
+    const reports = person ? this.page.features.menuEntries('person', person) : [];
     const isAbsent = store.people.isProposed(key) || store.isRemoved(c) || store.people.isUnavailable(c);
     if (isAbsent) return [...actions, ...(this.page.views.settings?.alertActions() ?? []), ...reports];
     if (hasInfo(store, c)) actions.push({ label: t(c.kind === KIND.room ? 'room.info' : 'group.info'), icon: 'info', run: () => this.info(key) });
@@ -286,7 +275,7 @@ export class Actions {
     if (this.search.hasMessages && ui.has('search')) actions.push({ label: t('search.title'), icon: 'search', run: () => this.searchMessages({ key }) });
     actions.push({ label: t('gallery.title'), icon: 'image', run: () => this.#gallery(c) });
     if (only) actions.push(...(this.page.views.settings?.alertActions() ?? []));
-    actions.push(...conversationEntries(this.page, c));
+    actions.push(...this.page.features.menuEntries('conversation', c));
     if (c.kind === KIND.room) return only ? actions : [...actions, { label: t('room.leave'), icon: 'logout', danger: true, run: () => this.#leave(c) }];
     if (!only && c.last && !c.isUnlisted && !c.unread && !c.isMarkedUnread) actions.push({ label: t('list.mark'), icon: 'chat', run: () => this.#change(this.#markUnread(key)) });
     if (!only) actions.push({ label: t(c.pinned ? 'setting.unpin' : 'setting.pin'), icon: 'pushpin', run: () => this.#change(chat.settings.setSettings(key, { pinned: !c.pinned })) });

@@ -1,5 +1,5 @@
 /**
- * Starts the page: language, login, then the chat (page.js). ARCHITECTURE.md in this directory explains the whole.
+ * Starts the page: language, login, then the chat (chat/assembly.js). ARCHITECTURE.md in this directory explains the whole.
  */
 
 import { Link } from '../sdk/js/host/link.js';
@@ -225,7 +225,7 @@ async function showChat(own, account) {
   const connected = own.connect(account.token);
   let started = () => {};
   const start = new Promise((resolve) => (started = () => resolve(undefined)));
-  watchInvitations(own, (record) => start.then(() => page?.calling.notice(record)));
+  watchInvitations(own, (record) => start.then(() => page?.features.notice(record)));
   connected.then((who) => {
     if (current !== account) return;
     forgetOther(account);

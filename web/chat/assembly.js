@@ -30,11 +30,10 @@ import { layout } from '../view/layout.js';
 import { player } from '../view/media/player.js';
 import { followPersonLinks } from '../view/person-link.js';
 import { SettingsView } from '../view/settings.js';
-import { Calling } from './calling.js';
 import { ContactsLoader } from './contacts-loader.js';
 import { conversationPane } from './conversation-pane.js';
 import { Drawing } from './drawing.js';
-import { FEATURES } from './features.js';
+import { Features } from './features.js';
 import { frame } from './frame.js';
 import { listPane } from './list-pane.js';
 import { Navigation } from './navigation.js';
@@ -63,6 +62,7 @@ const RETRY = 3000;
 
 export class Page {
   store = new Store();
+  features = new Features();
   /** @type {Views} */
   views = {};
   #isShown = false;
@@ -118,22 +118,11 @@ export class Page {
     this.navigation = new Navigation(this);
     this.reading = new Reading(this);
     this.actions = new Actions(this);
-    this.calling = new Calling(this);
     this.contacts = new ContactsLoader(this);
-    /** @type {import('./features.js').Feature[]} */
-    this.features = FEATURES.map((create) => create(this));
+    this.features.create(this);
 
     this.#takeRights();
     this.#listenToClient();
-  }
-
-  // For view/search.js and view/contacts/group-texts.js, until they use `navigation` and `store`.
-  /** @type {Navigation['show']} */
-  show = (id, gone) => this.navigation.show(id, gone);
-  /** @type {Navigation['openAt']} */
-  openAt = (m) => this.navigation.openAt(m);
-  get only() {
-    return this.store.only;
   }
 
   #takeRights() {
@@ -171,7 +160,7 @@ export class Page {
     store.welcome(await host.connected);
 
     const loaded = this.#load();
-    for (const feature of this.features) feature.connected?.();
+    for (const feature of this.features.all) feature.connected?.();
     if (store.only && !this.#isShown) this.#show(shown);
     if (parseKey(store.only).kind !== KIND.room) this.names.loadGroups();
     this.profile.load();
@@ -188,7 +177,7 @@ export class Page {
     this.navigation.openWanted();
     store.notify();
     this.drawing.flush();
-    for (const feature of this.features) feature.ready?.();
+    for (const feature of this.features.all) feature.ready?.();
     this.alerts.renew();
     this.views.settings?.ask();
   }
@@ -216,7 +205,7 @@ export class Page {
     ui.frame.prepend(this.root);
     this.#createViews();
     this.#listen();
-    for (const feature of this.features) feature.start?.();
+    for (const feature of this.features.all) feature.start?.();
     this.sync.start();
     const last = this.memory.start();
     navigation.wanted ||= last;
@@ -236,11 +225,13 @@ export class Page {
     const drawFrame = frame(this);
     const drawList = listPane(this);
     const drawConversation = conversationPane(this);
-    views.settings = new SettingsView(ui, this.alerts, this.profile, host.showDevices, () => this.actions.ownCard());
+    views.settings = new SettingsView(ui, this.alerts, this.profile, host.showDevices, () =>
+      this.features.menuEntries('settings', undefined),
+    );
 
     this.drawing.start((changed) => {
-      drawFrame(changed);
-      for (const feature of this.features) feature.draw?.(changed);
+      drawFrame();
+      for (const feature of this.features.all) feature.draw?.();
       drawConversation(changed);
       this.reading.read(); // before the list, whose count of a message that is read at once would flash
       drawList(changed);
@@ -266,15 +257,13 @@ export class Page {
       store.people.setAway(connection.lost);
       store.notify('thread'); // links to files name the node
     });
-    listen(this.unconfirmed, 'change', () => store.notify('thread'));
-    listen(this.profile, 'change', () => store.notify());
     listen(this.chat.sending, 'slow', () => connection.check());
     listen(window, 'offline', () => connection.check(), signal);
     listen(this.visibility, 'focus', () => this.sync.focused(), signal);
     followPersonLinks(ui, (user) => this.actions.person(user, store.open));
     this.reading.listen(signal);
 
-    const isBusy = () => !this.#isStopped && this.features.some((feature) => feature.isBusy?.());
+    const isBusy = () => !this.#isStopped && this.features.all.some((feature) => feature.isBusy?.());
     addEventListener('beforeunload', (e) => isBusy() && e.preventDefault(), { signal });
   }
 
@@ -306,7 +295,7 @@ export class Page {
   stop() {
     this.#isStopped = true;
     this.memory.stop();
-    for (const feature of this.features) feature.stop?.();
+    for (const feature of this.features.all) feature.stop?.();
     for (const service of [this.sync, this.presence, this.changes, this.uploads, this.chat, this.rooms]) service.stop();
     this.queue.stop(); // after the uploads, which store their last state
     this.alerts.withdraw(() => true);

@@ -8,9 +8,15 @@ import { keyOf } from '../model/conversation.js';
 import { canWrite } from '../model/permission.js';
 import { parts } from '../parts.js';
 import { setAlarm } from '../service/alarm.js';
+import { button } from '../view/layout.js';
 import { player } from '../view/media/player.js';
+import { callRecord } from '../view/thread/call-record.js';
 
 /** @typedef {import('../model/types.js').Message} Message */
+
+/**
+ * @typedef {import('./assembly.js').Needs<'sdk' | 'client' | 'ui' | 'store' | 'host'> & import('../view/call/index.js').Needs} Needs
+ */
 
 /** While a record says that it rings, it is drawn again this often, ms. No event tells that its time is over. */
 const REDRAW = 1000;
@@ -18,10 +24,13 @@ const REDRAW = 1000;
 export class Calling {
   /** The loaded part. @type {import('../view/call/index.js').CallView | undefined} */
   view;
+  /** @type {HTMLElement[]} */
+  #buttons = [];
+  classes = { call: callRecord({ canCall: () => this.canCall, call: (video) => this.dial(video) }) };
   #isStopped = false;
   #cancelAlarm = () => {};
 
-  /** @param {import('./assembly.js').Page} page */
+  /** @param {Needs} page */
   constructor(page) {
     this.page = page;
   }
@@ -47,14 +56,14 @@ export class Calling {
     return this.#isOffered && host.canRing?.() !== false && (!only || only === keyOf(kind, target));
   }
 
-  /** Whether this chat rings for a message. @param {Message} m */
-  ringsFor(m) {
+  /** A call for which this chat rings has its own tone and notification. @param {Message} m */
+  announces(m) {
     return this.ringsIn(m) && isInvitation(m, this.page.store.now());
   }
 
   /** Rings if a record is an invitation. @param {import('../../sdk/js/host/types.js').Message} record */
   notice(record) {
-    if (this.ringsFor(record)) this.#withView((view) => view.notice(record));
+    if (this.announces(record)) this.#withView((view) => view.notice(record));
   }
 
   /** Calls the other user of the open conversation. @param {boolean} video */
@@ -68,16 +77,28 @@ export class Calling {
   #withView(use) {
     const { page } = this;
     const loading = parts.call().then(({ CallView }) => {
-      if (!this.#isStopped) use((this.view ??= new CallView(page, () => player(page.ui).stop())));
+      if (!this.#isStopped) use((this.view ??= new CallView(page, this, () => player(page.ui).stop())));
     });
     page.ui.attempt(loading);
   }
 
   start() {
     const { ui, client, store } = this.page;
-    ui.byId('call-voice', HTMLElement).addEventListener('click', () => this.dial(false));
-    ui.byId('call-video', HTMLElement).addEventListener('click', () => this.dial(true));
+    const props = (/** @type {boolean} */ video) => ({
+      class: 'icon-button head-action',
+      hidden: true,
+      onclick: () => this.dial(video),
+    });
+    this.#buttons = [
+      button('call-voice', 'phone', 'call.voice', props(false)),
+      button('call-video', 'camera', 'call.video', props(true)),
+    ];
+    ui.byId('options', HTMLElement).before(...this.#buttons);
     client.addEventListener('live', () => store.notify('thread')); // each session says whether the user may call
+  }
+
+  coversChat() {
+    return this.view?.coversChat === true;
   }
 
   isBusy() {
@@ -85,8 +106,8 @@ export class Calling {
   }
 
   draw() {
-    const { ui, store } = this.page;
-    for (const id of ['call-voice', 'call-video']) ui.byId(id, HTMLElement).hidden = !this.canCall;
+    const { store } = this.page;
+    for (const el of this.#buttons) el.hidden = !this.canCall;
     this.view?.draw();
 
     const now = store.now();

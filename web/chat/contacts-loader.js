@@ -13,13 +13,20 @@ export class ContactsLoader {
   loaded;
   #needs;
   #isStopped = false;
-  /** What the last session has said about contacts, as JSON. */
-  #settings = '';
 
-  /** @param {ConstructorParameters<typeof import('./contacts.js').Contacts>[0]} needs */
+  /** @param {import('./contacts.js').Needs} needs */
   constructor(needs) {
     this.#needs = needs;
   }
+
+  menuEntries = {
+    /** @returns {import('../view/menu.js').Action[]} */
+    settings: () => {
+      const { ui, store } = this.#needs;
+      const run = () => this.use((contacts) => contacts.open((views) => views.editCard(contacts)));
+      return this.isOffered && store.rights.grants('profile') ? [{ label: ui.t('card.own'), icon: 'eye', run }] : [];
+    },
+  };
 
   /** Whether the chat offers cards, friends and new hosted groups. */
   get isOffered() {
@@ -55,14 +62,11 @@ export class ContactsLoader {
 
   /** Each session says whether the app has contacts. After an error, the next session or the first use loads them. */
   #followSettings() {
-    const { sdk, store } = this.#needs;
+    const { store } = this.#needs;
     if (this.#isStopped) return;
     if (this.#isNeeded) this.#load().catch(() => {});
     else store.people.forgetHosted();
-
-    const settings = JSON.stringify(sdk.contacts.settings);
-    if (this.#settings && settings !== this.#settings) store.notify();
-    this.#settings = settings;
+    store.notify();
   }
 
   start() {

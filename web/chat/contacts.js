@@ -24,6 +24,11 @@ import { Tabs } from '../view/list/tabs.js';
  * @property {typeof import('../view/preview.js').markedPreview} markedPreview
  */
 
+/**
+ * @typedef {import('./assembly.js').Needs<'ui' | 'sdk' | 'host' | 'store' | 'chat' | 'names' | 'groups' | 'search' |
+ *   'uploads' | 'navigation' | 'actions' | 'contacts' | 'features'>} Needs
+ */
+
 export class Contacts {
   /** @type {Promise<Views> | undefined} */
   #views;
@@ -33,7 +38,7 @@ export class Contacts {
   #bars;
 
   /**
-   * @param {import('./assembly.js').Page} page it is visible
+   * @param {Needs} page it is visible
    * @param {Borrowed} borrowed
    */
   constructor(page, { usersIn, markedPreview }) {
@@ -60,7 +65,7 @@ export class Contacts {
 
     this.#listen();
     this.#outdate();
-    this.draw();
+    store.notify('thread');
   }
 
   #listen() {

@@ -16,7 +16,7 @@ import { sendEdit } from './edits.js';
 import { messageActions } from './message-actions.js';
 
 /**
- * @typedef {Parameters<typeof messageActions>[0] & import('./assembly.js').Needs<'reading' | 'groups'>} Needs
+ * @typedef {import('./message-actions.js').Needs & import('./assembly.js').Needs<'reading' | 'groups'>} Needs
  */
 
 /**
@@ -54,10 +54,7 @@ export function conversationPane(needs) {
 
   return (changed) => {
     if (!changed.has('thread')) return;
-    if (changed.has('all')) {
-      thread.reset();
-      composer.resize();
-    }
+    if (changed.has('all')) composer.resize();
 
     const partner = () => store.people.partner(parseKey(store.open));
     drawHeader(ui, store, {

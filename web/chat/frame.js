@@ -8,7 +8,7 @@ import { drawer } from '../view/draw.js';
 
 /**
  * @param {import('./assembly.js').Needs<'ui' | 'store' | 'root' | 'connection'>} needs
- * @returns {(changed: import('./drawing.js').Changed) => void}
+ * @returns {() => void}
  */
 export function frame({ ui, store, root, connection }) {
   const { t, byId } = ui;

@@ -10,7 +10,6 @@ import { describe } from '../model/content.js';
 import { keyOf } from '../model/conversation.js';
 import { canWrite } from '../model/permission.js';
 import { audienceOf, referenceTo } from '../model/replies.js';
-import { messageEntries } from './moderation.js';
 import { parts } from '../parts.js';
 import { sameEmoji } from '../../sdk/js/host/values.js';
 import { confirm } from '../view/dialogs.js';
@@ -19,8 +18,12 @@ import { player } from '../view/media/player.js';
 import { previewIn } from '../view/preview.js';
 
 /** @typedef {import('../model/types.js').Item} Item */
+/**
+ * @typedef {import('./assembly.js').Needs<'ui' | 'client' | 'store' | 'views' | 'chat' | 'memory' | 'uploads' |
+ *   'unconfirmed' | 'navigation' | 'actions' | 'contacts' | 'features'>} Needs
+ */
 
-/** @param {import('./assembly.js').Page} page @returns {import('../view/thread/types.js').MessageActions} */
+/** @param {Needs} page @returns {import('../view/thread/types.js').MessageActions} */
 export function messageActions(page) {
   const { ui, store, uploads, actions, unconfirmed } = page;
   const { t } = ui;
@@ -60,10 +63,9 @@ export function messageActions(page) {
       return c !== undefined && canWrite(store, c);
     },
     canChange: (item) => store.rights.mayChange(item, store.now()),
-    canCall: () => page.calling.canCall,
-    call: (video) => page.calling.dial(video),
+    classes: Object.assign({}, ...page.features.all.map((feature) => feature.classes)),
     rights: () => store.rights,
-    moderation: (item) => messageEntries(page, item),
+    moderation: (item) => page.features.menuEntries('message', item),
     isInGroup: (item) => store.people.showsMembers(item),
     canForward: () => !page.store.only && ui.has('forward'),
     hasCards: () => page.contacts.isOffered,
@@ -104,7 +106,7 @@ export function messageActions(page) {
 
 /**
  * Shows a photo or a video in full size, among the others of its conversation.
- * @param {import('./assembly.js').Page} page
+ * @param {Needs} page
  * @param {Item} chosen
  */
 function openViewer(page, chosen) {

@@ -7,12 +7,12 @@ import { isNotice } from '../model/content.js';
 import { keyOf, KIND } from '../model/conversation.js';
 import { parts } from '../parts.js';
 
-/** @typedef {import('./assembly.js').Page} Page */
+/** @typedef {import('../view/moderation.js').Needs & import('./assembly.js').Needs<'navigation' | 'actions'>} Needs */
 /** @typedef {import('../view/menu.js').Action} Action */
 /** @typedef {Awaited<ReturnType<typeof parts.moderation>>} Dialogs */
 
 /**
- * @param {Page} page
+ * @param {Needs} page
  * @param {string} key of the label
  * @param {Action['icon']} icon
  * @param {(dialogs: Dialogs) => unknown} open
@@ -24,8 +24,8 @@ function entry(page, key, icon, open) {
 
 /** @typedef {import('../view/moderation.js').Offender} Offender */
 
-/** Mute and Ban, if the user may impose them. @param {Page} page @param {Offender} offender @returns {Action[]} */
-export function penaltyEntries(page, offender) {
+/** Mute and Ban, if the user may impose them. @param {Needs} page @param {Offender} offender @returns {Action[]} */
+function penaltyEntries(page, offender) {
   const { rights, people } = page.store;
   const { place, user, item } = offender;
   const group = people.group(keyOf(place.kind, place.target))?.hosted;
@@ -40,11 +40,11 @@ export function penaltyEntries(page, offender) {
 
 /**
  * For the menu of a message that the server has stored.
- * @param {Page} page
+ * @param {Needs} page
  * @param {import('../model/types.js').Item} item
  * @returns {Action[]}
  */
-export function messageEntries(page, item) {
+function messageEntries(page, item) {
   const { rights, people } = page.store;
   const group = people.group(keyOf(item.kind, item.target))?.hosted;
   const isFromServer = item.kind === KIND.system || (item.origin === 'server' && isNotice(item));
@@ -70,11 +70,11 @@ export function messageEntries(page, item) {
 
 /**
  * Report, for a card and for the menu of a chat with one person.
- * @param {Page} page
+ * @param {Needs} page
  * @param {string} user
  * @returns {Action[]}
  */
-export function personEntries(page, user) {
+function personEntries(page, user) {
   const { rights, people } = page.store;
   if (!rights.mayReport || user === people.me.id) return [];
   return [entry(page, 'report', 'flag', (dialogs) => dialogs.reportUser(page, user))];
@@ -82,11 +82,11 @@ export function personEntries(page, user) {
 
 /**
  * For the menu of a conversation.
- * @param {Page} page
+ * @param {Needs} page
  * @param {import('../model/types.js').Conversation} c
  * @returns {Action[]}
  */
-export function conversationEntries(page, c) {
+function conversationEntries(page, c) {
   const { rights, people } = page.store;
   if (!rights.moderates(c, people.group(c.key)?.hosted)) return [];
 
@@ -94,3 +94,13 @@ export function conversationEntries(page, c) {
   if (c.kind !== KIND.room) return [penalties];
   return [entry(page, 'slow.set', 'clock', (dialogs) => dialogs.setSlowMode(page, c)), penalties];
 }
+
+/** @param {Needs} page @returns {import('./features.js').Feature} */
+export const moderation = (page) => ({
+  menuEntries: {
+    message: (item) => messageEntries(page, item),
+    conversation: (c) => conversationEntries(page, c),
+    person: (user) => personEntries(page, user),
+    member: (offender) => penaltyEntries(page, offender),
+  },
+});

@@ -12,7 +12,7 @@ export class Reading {
   /** Whether the lower edge of the messages is in the window. The page around an element can push it out. */
   #showsEdge = false;
 
-  /** @param {import('./assembly.js').Page} page */
+  /** @param {import('./assembly.js').Needs<'ui' | 'host' | 'client' | 'store' | 'root' | 'views' | 'visibility' | 'chat' | 'features'>} page */
   constructor(page) {
     this.page = page;
   }
@@ -37,8 +37,8 @@ export class Reading {
 
   /** Whether any part of the open conversation is on the screen. */
   isInView() {
-    const { ui, host, root, visibility, calling } = this.page;
-    if (calling.view?.coversChat) return false;
+    const { ui, host, root, visibility, features } = this.page;
+    if (features.all.some((feature) => feature.coversChat?.())) return false;
     return !visibility.isHidden && host.isVisible() && (!ui.narrow || root.dataset.screen === 'thread');
   }
 

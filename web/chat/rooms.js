@@ -5,15 +5,15 @@
 
 import { keyOf, KIND, parseKey } from '../model/conversation.js';
 
-/** @typedef {import('./assembly.js').Page} Page */
+/** @typedef {import('./assembly.js').Needs<'ui' | 'host' | 'store' | 'rooms' | 'memory' | 'navigation'>} Needs */
 
-/** @param {Page} page @param {string} target */
+/** @param {Needs} page @param {string} target */
 const nameOf = ({ store }, target) => store.people.peer({ kind: KIND.room, target }).name;
 
 /**
  * Why the user is outside a chatroom, and until when, if that is known.
  *
- * @param {Page} page
+ * @param {Needs} page
  * @param {string} target
  * @param {string} cause the `code` of `Rights.whyOutside`
  */
@@ -26,7 +26,7 @@ export function explainOutside(page, target, cause) {
   return { text: ui.withEnd(ui.t(why.key, { name: nameOf(page, target) }), 'thread.until', end), isFinal: why.isFinal };
 }
 
-/** @param {Page} page @param {string} target @param {string} reason */
+/** @param {Needs} page @param {string} target @param {string} reason */
 function ended(page, target, reason) {
   const { ui } = page;
   ui.toast(explainOutside(page, target, reason)?.text ?? ui.t('room.ended', { name: nameOf(page, target) }));
@@ -36,7 +36,7 @@ function ended(page, target, reason) {
 
 /**
  * In a list, the chatroom returns without replacing the open conversation.
- * @param {Page} page
+ * @param {Needs} page
  * @param {string} target
  */
 async function enterAgain(page, target) {
@@ -46,7 +46,7 @@ async function enterAgain(page, target) {
   ui.toast(ui.t('room.unbanned', { name: nameOf(page, target) }));
 }
 
-/** @param {Page} page */
+/** @param {Needs} page */
 export function followRooms(page) {
   const { rooms } = page;
   const detailOf = (/** @type {Event} */ e) => /** @type {CustomEvent} */ (e).detail;
@@ -60,7 +60,7 @@ export function followRooms(page) {
  * Leaves the chatroom that was the only conversation. Only members can write there, so the messages that wait for it
  * are sent first.
  *
- * @param {Page} page
+ * @param {Needs} page
  * @param {string} key
  */
 export function leaveWhenSent(page, key) {

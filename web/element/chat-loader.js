@@ -22,7 +22,7 @@ import { warn } from './warn.js';
  * @property {() => boolean} hearsPerson whether the site listens to the event `person`
  * @property {() => boolean} isChatVisible
  * @property {(chat: import('./interface.js').Interface) => void} shown
- * @property {(run: Run, unread: number | null, open: string) => void} drawn see `Host` in page.js
+ * @property {(run: Run, unread: number | null, open: string) => void} drawn see `Host` in chat/host.js
  * @property {(call: import('./types.js').Events['call']) => void} callChanged
  * @property {() => void} navigated what `back` closes may have changed
  * @property {(fault: import('./session.js').Failure) => void} failed
@@ -192,7 +192,7 @@ export class ChatLoader {
 
     await run.connected;
     await this.load(run).catch(() => {}); // `load` reports its errors
-    run.chat?.page.calling.notice(record);
+    run.chat?.page.features.notice(record);
   }
 
   /** Nobody could answer in an element that the page hides, with the attribute or with a style. */

@@ -4,21 +4,13 @@
  * and if the chat shows only one conversation, but all have to count.
  */
 
+import { CONVERSATION_EVENTS } from '../../sdk/js/host/link.js';
 import { keyOf, KIND, parseKey } from '../model/conversation.js';
+import { ENTRY } from '../model/requests.js';
 
 /** Events within this time lead to one request, ms. */
 const DELAY = 250;
-const EVENTS = /** @type {const} */ ([
-  'message',
-  'read',
-  'recall',
-  'amended',
-  'gap',
-  'setting',
-  'group_changed',
-  'reset',
-  'live',
-]);
+const EVENTS = /** @type {const} */ ([...CONVERSATION_EVENTS, 'reset', 'live']);
 
 /**
  * @typedef {import('./types.js').Message} Message
@@ -116,7 +108,7 @@ export class UnreadCounter {
     const { kind, target } = parseKey(key ?? '');
     if (key === null || kind === KIND.room) return;
 
-    const request = key ? { t: 'conversation', kind, target, preview: true } : { t: 'unread', muted: false };
+    const request = key ? { t: 'conversation', kind, target, ...ENTRY } : { t: 'unread', muted: false };
     // After a lost connection, the event `live` leads to the next attempt.
     const answer = await this.link.request(request).catch(() => null);
     if (answer && key === this.#key) this.#answered((answer.conversation ?? answer).unread ?? 0);

@@ -1,8 +1,8 @@
 /**
- * The user's own name and picture, and whether the app lets users change them. Emits `change`.
+ * The user's own name and picture, and whether the app lets users change them.
  */
 
-export class Profile extends EventTarget {
+export class Profile {
   /** @type {string[]} */
   #editable = [];
 
@@ -12,7 +12,6 @@ export class Profile extends EventTarget {
    * @param {import('./uploads.js').Uploads} uploads
    */
   constructor(client, store, uploads) {
-    super();
     this.uploads = uploads;
     this.client = client;
     this.store = store;
@@ -51,6 +50,6 @@ export class Profile extends EventTarget {
     this.#editable = editable;
     if (me.name === people.me.name && me.portrait === people.me.portrait) return;
     people.me = me;
-    this.dispatchEvent(new Event('change'));
+    this.store.notify('people');
   }
 }

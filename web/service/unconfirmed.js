@@ -23,7 +23,7 @@ import { CHANGES, newEntryId } from './queue.js';
 /** A change that takes longer is shown as waiting, ms. */
 const PATIENCE = 500;
 
-/** Emits `change` when a message begins or ceases to wait, and `refused` (`{request, error}`). */
+/** Emits `refused` (`{request, error}`). */
 export class Unconfirmed extends EventTarget {
   /** @type {Set<Promise<unknown>>} */
   #requests = new Set();
@@ -81,7 +81,7 @@ export class Unconfirmed extends EventTarget {
     const waiting = { id: request.message.id, change: request.change };
     const timer = setTimeout(() => {
       this.#late.add(waiting);
-      this.dispatchEvent(new Event('change'));
+      this.sending.store.notify('thread');
     }, PATIENCE);
 
     try {
@@ -93,7 +93,7 @@ export class Unconfirmed extends EventTarget {
       this.queue.remove(id);
     } finally {
       clearTimeout(timer);
-      if (this.#late.delete(waiting)) this.dispatchEvent(new Event('change'));
+      if (this.#late.delete(waiting)) this.sending.store.notify('thread');
     }
   }
 

@@ -92,10 +92,9 @@ test('the user can call one other user in a conversation that allows writing', (
 
 test('a record that rings is drawn again without an event, until its time is over', (context) => {
   context.mock.timers.enable({ apis: ['setTimeout', 'Date'], now: TIME });
-  globalThis.HTMLElement ??= class {};
   const store = new Store();
   store.addMessage(record(), false);
-  const calling = new Calling({ store, sdk: {}, ui: { byId: () => ({}) } });
+  const calling = new Calling({ store, sdk: {}, ui: {} });
   const lines = [];
   const draw = () => {
     lines.push(preview(record(), t, names, store.now()));

@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { canWrite, slowWait } from '../model/permission.js';
 import { Rights } from '../model/rights.js';
 import { rowsOf } from '../model/rows.js';
-import { conversationEntries, messageEntries, penaltyEntries } from '../chat/moderation.js';
+import { moderation } from '../chat/moderation.js';
 import { messaging } from '../service/messaging.js';
 import { Names } from '../service/names.js';
 import { Presence } from '../service/presence.js';
@@ -40,7 +40,7 @@ function menu(granted, m, { now = m.time, hosted } = {}) {
     canWrite: () => canWrite(store, c),
     canChange: (item) => store.rights.mayChange(item, now),
     rights: () => store.rights,
-    moderation: (item) => messageEntries({ store, ui }, item),
+    moderation: (item) => moderation({ store, ui }).menuEntries.message(item),
     canForward: () => false,
     hasCards: () => false,
   };
@@ -150,7 +150,7 @@ test('a list of people offers penalties only against those whom the user moderat
   const offenders = (granted, kind, target) => {
     const store = storeWith(granted);
     store.people.setGroup('3:club', { hosted: club('manager') });
-    const entries = (user) => penaltyEntries({ store, ui }, { place: { kind, target }, user });
+    const entries = (user) => moderation({ store, ui }).menuEntries.member({ place: { kind, target }, user });
     return ['ann', 'bo', 'max', 'olga'].filter((user) => entries(user).length > 0);
   };
   assert.deepEqual(offenders(scoped({ rooms: { show: 'moderate' } }), 4, 'show'), ['bo', 'max', 'olga']);
@@ -178,7 +178,9 @@ test('only the moderator of a room sets its slow mode', () => {
   const labels = (granted, kind, target) => {
     const store = storeWith(granted);
     store.people.setGroup('3:club', { hosted: club('owner') });
-    return conversationEntries({ store, ui }, store.conversation(kind, target)).map(({ label }) => label);
+    return moderation({ store, ui })
+      .menuEntries.conversation(store.conversation(kind, target))
+      .map(({ label }) => label);
   };
   assert.deepEqual(labels(scoped({ rooms: { show: 'moderate' } }), 4, 'show'), [
     'Slow mode…',

@@ -7,6 +7,11 @@ import { fullName } from '../format.js';
 import { KIND } from '../model/conversation.js';
 import { markedPreview } from './preview.js';
 
+/**
+ * @typedef {import('../chat/assembly.js').Needs<'ui' | 'host' | 'store' | 'chat' | 'alerts' | 'reading' |
+ *   'navigation' | 'contacts' | 'features'>} Needs
+ */
+
 /** How long the name of a new sender is awaited, ms. */
 const NAME_WAIT = 500;
 /** A notification waits this long, because the user may be reading in another tab, ms. */
@@ -14,15 +19,14 @@ const READ_WAIT = 800;
 /** How long the recall of a message is watched for, ms. It outlasts the announcement. */
 const RECALL_WAIT = 30_000;
 
-/** @param {import('../chat/assembly.js').Page} page */
+/** @param {Needs} page */
 export function announceArrivals(page) {
   page.chat.receiving.addEventListener('arrived', (e) => {
     const { message, key } = /** @type {CustomEvent} */ (e).detail;
     // A block stops only private messages. Those in groups arrive silently.
     if (page.store.people.blocked.has(message.from)) return;
     if (page.store.only && key !== page.store.only) return;
-    // A call has its own tone and notification.
-    if (message.call && page.calling.ringsFor(message)) return;
+    if (page.features.all.some((feature) => feature.announces?.(message))) return;
 
     const delay = page.store.people.knows(message.from) ? 0 : NAME_WAIT;
     setTimeout(announce, delay, page, message, key, recallOf(page.ui, message.id));
@@ -39,7 +43,7 @@ function recallOf(ui, id) {
 }
 
 /**
- * @param {import('../chat/assembly.js').Page} page
+ * @param {Needs} page
  * @param {import('../model/types.js').Message} m
  * @param {string} key
  * @param {AbortSignal} recalled
@@ -70,7 +74,7 @@ async function announce(page, m, key, recalled) {
 
 /**
  * Shows the newest message of a conversation, unless that was read meanwhile.
- * @param {import('../chat/assembly.js').Page} page
+ * @param {Needs} page
  * @param {import('../model/types.js').Conversation} c
  */
 function notify(page, c) {

@@ -10,7 +10,7 @@ import { h, icon } from './dom.js';
  * @param {string} label its key
  * @param {import('./dom.js').Props} [props]
  */
-const button = (id, symbol, label, props) =>
+export const button = (id, symbol, label, props) =>
   h('button', { type: 'button', id, class: 'icon-button', 'data-t-label': label, ...props }, icon(symbol));
 
 /** @param {string} src '': there is no logo @param {number} size px */
@@ -147,8 +147,6 @@ function header() {
     button('back', 'back', 'thread.back', { class: 'icon-button back' }),
     h('slot', { name: 'header' }, h('div', { id: 'peer', class: 'peer' }, h('span', { id: 'peer-avatar' }), text)),
     h('slot', { name: 'header-actions' }),
-    button('call-voice', 'phone', 'call.voice', { hidden: true }),
-    button('call-video', 'camera', 'call.video', { hidden: true }),
     button('options', 'more', 'thread.options', { 'aria-haspopup': 'menu', 'data-feature': 'options' }),
   );
 }

@@ -10,7 +10,7 @@ import { h, setText } from './dom.js';
 import { previewIn } from './preview.js';
 import { reactionLabel } from './thread/reactions.js';
 
-/** @typedef {import('../chat/assembly.js').Page} Page */
+/** @typedef {import('../chat/assembly.js').Needs<'ui' | 'sdk' | 'store' | 'chat' | 'rooms'>} Needs */
 /** @typedef {import('./ui.js').Ui} Ui */
 /** @typedef {import('../model/types.js').Item} Item */
 /** @typedef {import('../model/types.js').Conversation} Conversation */
@@ -53,10 +53,10 @@ function spanText(ui, seconds) {
   return ui.t(`span.${unit}`, { n: seconds / length });
 }
 
-/** @param {Page} page @param {Item} item */
+/** @param {Needs} page @param {Item} item */
 const senderOf = ({ store }, item) => store.people.name(item.from, keyOf(item.kind, item.target));
 
-/** The message that a dialog is about. @param {Page} page @param {Item} item */
+/** The message that a dialog is about. @param {Needs} page @param {Item} item */
 function quoteOf(page, item) {
   const words = previewIn(page.ui, item, page.store.people);
   return h('blockquote', { class: 'quote' }, h('cite', {}, senderOf(page, item)), h('span', {}, words));
@@ -69,7 +69,7 @@ function option(label) {
 }
 
 /**
- * @param {Page} page
+ * @param {Needs} page
  * @param {object} what
  * @param {'report' | 'report.user'} what.texts the prefix of its texts
  * @param {string} what.user whom the reporter can also block
@@ -105,7 +105,7 @@ function reportDialog({ ui, chat, store }, { texts, user, name, quote, reasons, 
   });
 }
 
-/** @param {Page} page @param {Item} item */
+/** @param {Needs} page @param {Item} item */
 export function report(page, item) {
   reportDialog(page, {
     texts: 'report',
@@ -117,7 +117,7 @@ export function report(page, item) {
   });
 }
 
-/** @param {Page} page @param {string} user */
+/** @param {Needs} page @param {string} user */
 export function reportUser(page, user) {
   reportDialog(page, {
     texts: 'report.user',
@@ -128,14 +128,14 @@ export function reportUser(page, user) {
   });
 }
 
-/** Deletes a message for everybody. @param {Page} page @param {Item} item */
+/** Deletes a message for everybody. @param {Needs} page @param {Item} item */
 export async function remove(page, item) {
   const { ui, sdk } = page;
   if (await confirm(ui, ui.t('moderate.delete.confirm', { name: senderOf(page, item) }), ui.t('moderate.delete')))
     await sdk.moderation.delete(item).catch((e) => ui.toast(explain(ui, e, REASONS)));
 }
 
-/** Mutes or bans a user. @param {Page} page @param {Offender} offender @param {'mute' | 'ban'} penalty */
+/** Mutes or bans a user. @param {Needs} page @param {Offender} offender @param {'mute' | 'ban'} penalty */
 export function penalise(page, { place, user, item, banned }, penalty) {
   const { ui, sdk, store, rooms } = page;
   const { t } = ui;
@@ -175,7 +175,7 @@ export function penalise(page, { place, user, item, banned }, penalty) {
   });
 }
 
-/** @param {Page} page @param {Item} item */
+/** @param {Needs} page @param {Item} item */
 export function removeReactions({ ui, sdk }, item) {
   const choices = (item.reactions ?? []).map(({ emoji, users }) => ({
     emoji,
@@ -193,7 +193,7 @@ export function removeReactions({ ui, sdk }, item) {
   });
 }
 
-/** @param {Page} page @param {Conversation} c a chatroom */
+/** @param {Needs} page @param {Conversation} c a chatroom */
 export function setSlowMode({ ui, sdk }, { target, slowMode = 0 }) {
   const { t } = ui;
   // The back end can have set another wait.
@@ -212,7 +212,7 @@ export function setSlowMode({ ui, sdk }, { target, slowMode = 0 }) {
   });
 }
 
-/** Lists the mutes and bans of a conversation, and lifts them. @param {Page} page @param {Conversation} c */
+/** Lists the mutes and bans of a conversation, and lifts them. @param {Needs} page @param {Conversation} c */
 export function showPenalties({ ui, sdk, store }, c) {
   const { t } = ui;
   const body = h('div');

@@ -14,7 +14,9 @@ import { drawer } from './draw.js';
 import { audienceMark } from './preview.js';
 
 /** @typedef {import('../model/types.js').Message} Message */
-/** @typedef {import('../chat/assembly.js').Page} Page */
+/**
+ * @typedef {import('../chat/assembly.js').Needs<'ui' | 'store' | 'search' | 'names' | 'groups' | 'navigation'>} Needs
+ */
 /** @typedef {ReturnType<typeof hitValues>} Hit */
 /**
  * `key` names a conversation, and `from` a sender. `since` and `until` are values of date fields. '': not set.
@@ -105,7 +107,7 @@ export class SearchView {
   /** What the dialog had when it was closed. @type {Filters} */
   #last = { text: '', key: '', from: '', since: '', until: '' };
 
-  /** @param {Page} page */
+  /** @param {Needs} page */
   constructor(page) {
     this.ui = page.ui;
     this.page = page;
@@ -115,7 +117,9 @@ export class SearchView {
   async first(text) {
     const { ui, page } = this;
     const { messages, indexing } = await findMessages(page, { text, limit: FIRST_RESULTS });
-    const draws = messages.map((m) => drawer(ui, (/** @type {Hit} */ hit) => hitRow(ui, hit, () => page.openAt(m))));
+    const draws = messages.map((m) =>
+      drawer(ui, (/** @type {Hit} */ hit) => hitRow(ui, hit, () => page.navigation.openAt(m))),
+    );
     return () => {
       const rows = messages.map((m, i) => draws[i](hitValues(page, m, text)));
       return indexing ? [...rows, h('li', { class: 'list-more hint' }, ui.t('search.indexing'))] : rows;
@@ -135,7 +139,7 @@ export class SearchView {
 
 /**
  * A page of results, after the names in it are loaded.
- * @param {Page} page
+ * @param {Needs} page
  * @param {import('../model/types.js').MessageQuery} query
  */
 async function findMessages(page, query) {
@@ -144,7 +148,7 @@ async function findMessages(page, query) {
   return results;
 }
 
-/** All text in which the server searches. @param {Page} page @param {Message} m */
+/** All text in which the server searches. @param {Needs} page @param {Message} m */
 function searchedText({ ui, store }, m) {
   if (isHidden(m, store.people)) return ui.t('hidden');
 
@@ -158,7 +162,7 @@ function searchedText({ ui, store }, m) {
   return fields.filter((text) => typeof text === 'string').join(' ') || preview(m, ui.t, store.people, ui.now());
 }
 
-/** @param {Page} page @param {Message} m @param {string} query */
+/** @param {Needs} page @param {Message} m @param {string} query */
 function hitValues(page, m, query) {
   const { t, texts } = page.ui;
   const { people } = page.store;
@@ -217,7 +221,7 @@ class SearchDialog {
 
   /**
    * Opens the dialog, and searches.
-   * @param {Page} page
+   * @param {Needs} page
    * @param {Filters} filters
    * @param {(filters: Filters) => void} remember gets the filters of each search
    */
@@ -269,7 +273,7 @@ class SearchDialog {
     const filters = h(
       'div',
       { class: 'filters' },
-      !this.page.only && field('chat', this.#chat),
+      !this.page.store.only && field('chat', this.#chat),
       field('from', this.#from),
       field('since', this.#since),
       field('until', this.#until),
@@ -370,7 +374,7 @@ class SearchDialog {
     const list = this.#list;
     const jumpTo = (/** @type {Message} */ m) => {
       this.dialog.close();
-      this.page.openAt(m);
+      this.page.navigation.openAt(m);
     };
 
     const rows = messages.map((m) => hitRow(this.ui, hitValues(this.page, m, text), () => jumpTo(m)));

@@ -11,7 +11,6 @@ import { countText } from '../model/conversation.js';
 import { rowsOf } from '../model/rows.js';
 import { dividerOf, newestId } from '../model/thread.js';
 import { Anchor } from './thread/anchor.js';
-import { callRecord } from './thread/call-record.js';
 import { fill, focusIn, h, icon } from './dom.js';
 import { drawer } from './draw.js';
 import { Folds } from './thread/folds.js';
@@ -91,7 +90,7 @@ export class ThreadView {
     this.rows = byId('rows', HTMLElement);
     this.pill = byId('pill', HTMLButtonElement);
     this.#anchor = new Anchor(this.log, () => this.#messages);
-    const scene = { ui, people: store.people, actions: { classes: { call: callRecord(actions) }, ...actions } };
+    const scene = { ui, people: store.people, actions };
     this.#list = new RowList(this.rows, scene, new Folds(ui, () => this.#anchor.hold()));
     this.#drawHead = drawer(ui, (/** @type {ReturnType<typeof logHeadValues>} */ values) => drawLogHead(ui, values, actions));
     this.#labelPill = drawer(ui, (/** @type {string} */ text) => {
@@ -147,10 +146,6 @@ export class ThreadView {
   /** Browsers forget the position when an element is moved. */
   restorePosition() {
     this.#anchor.restore();
-  }
-
-  reset() {
-    this.render();
   }
 
   render() {

@@ -29,8 +29,14 @@ import { keepScreenOn } from './wake-lock.js';
 /** After these endings, the panel disappears and the record says the rest. A toast would cover the record. */
 const EVIDENT = ['call.ended', 'call.cancelled', 'call.missed'];
 
+/**
+ * @typedef {import('../../chat/assembly.js').Needs<'ui' | 'sdk' | 'host' | 'store' | 'views' | 'chat' | 'names' |
+ *   'alerts' | 'visibility' | 'navigation'>} Needs
+ */
+
 export class CallView {
   #page;
+  #calling;
   #calls;
   #stopPlayer;
   /** @type {Shown | null} */
@@ -42,18 +48,23 @@ export class CallView {
   /** The blocked users at the last drawing. */
   #blocked;
 
-  /** @param {import('../../chat/assembly.js').Page} page @param {() => void} stopPlayer stops a voice message */
-  constructor(page, stopPlayer) {
+  /**
+   * @param {Needs} page
+   * @param {{ringsIn(conversation: {kind: number, target: string}): boolean}} calling
+   * @param {() => void} stopPlayer stops a voice message
+   */
+  constructor(page, calling, stopPlayer) {
+    this.#calling = calling;
     this.#page = page;
     this.#stopPlayer = stopPlayer;
     this.#blocked = new Set(page.store.people.blocked);
     adoptSheet(page.ui, style);
     this.#calls = new Calls(page.sdk);
-    this.#calls.ringsFor = (record) => page.calling.ringsIn(record);
+    this.#calls.ringsFor = (record) => calling.ringsIn(record);
     this.#calls.addEventListener('call', (e) => this.#show(e.detail));
     // The site's own code shares the session, and may have loaded the SDK's calls first.
     const { current } = this.#calls;
-    if (current && page.calling.ringsIn(current)) this.#show(current);
+    if (current && calling.ringsIn(current)) this.#show(current);
   }
 
   /** Whether the user has dialled or accepted a call that has not ended. */
@@ -126,7 +137,7 @@ export class CallView {
   /** While a call rings, the page can hide or show the element. @param {Call} call */
   #reviewRinging(call) {
     if (this.#shown?.isAccepting) return; // without its panel, the call would begin unseen
-    if (!this.#page.calling.ringsIn(call)) this.#remove();
+    if (!this.#calling.ringsIn(call)) this.#remove();
     else if (!this.#shown) this.#show(call);
   }
 
@@ -205,7 +216,7 @@ export class CallView {
   /** The user has dialled or accepted. Shows the call, with its conversation behind it. @param {Shown} shown */
   #enter({ call, panel, removal }) {
     const page = this.#page;
-    const { key } = page.actions.conversation(keyOf(call.kind, call.target));
+    const { key } = page.store.conversation(call.kind, call.target);
     this.#stopPlayer();
     if (page.views.composer?.recording.hidden === false) page.ui.toast(page.ui.t('record.discarded'));
     page.views.composer?.discardRecording();

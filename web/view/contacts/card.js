@@ -178,14 +178,18 @@ class CardView {
       canEdit: card !== null && rights.grants('profile'),
       canWrite: !page.store.only && ui.has('new-chat') && !needsFriend && mayWrite,
       penalties: labelsOf(this.#penalties()),
-      reports: labelsOf(page.actions.reports(user)),
+      reports: labelsOf(page.features.menuEntries('person', user)),
     };
   }
 
   #penalties() {
     if (!this.#group) return [];
     const place = { kind: KIND.group, target: this.#group.target };
-    return this.contacts.page.actions.penalties({ place, user: this.user, banned: () => this.dialog.close() });
+    return this.contacts.page.features.menuEntries('member', {
+      place,
+      user: this.user,
+      banned: () => this.dialog.close(),
+    });
   }
 
   /** @param {Values} values */
@@ -336,7 +340,7 @@ class CardView {
 
     return rows(
       hasOptions && dangerRow(t(isBlocked ? 'thread.unblock' : 'card.block'), block),
-      ...entryRows(reports, () => page.actions.reports(user)),
+      ...entryRows(reports, () => page.features.menuEntries('person', user)),
       card?.friend && hasFriends && dangerRow(t('friend.remove'), remove),
     );
   }

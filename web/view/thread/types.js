@@ -48,8 +48,6 @@
  * @property {Record<string, Body>} [classes] the bodies that features add, by their `as`
  * @property {(item: Item) => void} view opens a photo or a video in the viewer
  * @property {(id: string) => void} jump scrolls to a message
- * @property {() => boolean} canCall
- * @property {(video: boolean) => void} call
  * @property {() => boolean} canWrite whether the user can write in the open conversation
  * @property {() => import('../../model/rights.js').Rights} rights
  * @property {(item: Item) => boolean} canChange whether the user can still edit or recall an own message
