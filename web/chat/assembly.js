@@ -72,7 +72,7 @@ export class Page {
 
   /**
    * @param {import('../view/ui.js').Ui} ui
-   * @param {import('../../sdk/js/link.js').Link} link
+   * @param {import('../../sdk/js/host/link.js').Link} link
    * @param {import('./host.js').Host} host
    */
   constructor(ui, link, host) {

@@ -34,7 +34,7 @@ import { unsent } from './unsent.js';
  * @property {Record<string, import('../view/thread/types.js').Body>} [classes] draws the bodies of its messages, by the
  *   `as` of their rows in model/classes.js
  * @property {(m: Message) => boolean} [announces] whether it tells the user of a new message, instead of the chat
- * @property {(m: import('../../sdk/js/message.js').Message) => void} [notice] the host has found a message that
+ * @property {(m: import('../../sdk/js/host/types.js').Message) => void} [notice] the host has found a message that
  *   cannot wait
  * @property {() => boolean} [coversChat] whether it hides the conversation, which is then not read
  * @property {() => boolean} [isBusy] whether leaving the page would lose something, or delay it
@@ -69,7 +69,7 @@ export class Features {
     return this.all.flatMap((feature) => feature.menuEntries?.[menu]?.(subject) ?? []);
   }
 
-  /** @param {import('../../sdk/js/message.js').Message} message */
+  /** @param {import('../../sdk/js/host/types.js').Message} message */
   notice(message) {
     for (const feature of this.all) feature.notice?.(message);
   }

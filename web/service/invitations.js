@@ -3,30 +3,28 @@
  * link, so a closed floating element can load the chat for a call.
  */
 
-import { toConversation, toMessage } from '../../sdk/js/message.js';
+import { toConversation, toMessage } from '../../sdk/js/host/values.js';
 
 /** After a start, this many of the newest conversations are searched, and at most this many messages of each. */
 const SEARCHED = 20;
 
 /**
- * @param {import('../../sdk/js/link.js').Link} link
- * @param {(record: import('../../sdk/js/message.js').Message) => void} found gets the records of other users that are
+ * @param {import('../../sdk/js/host/link.js').Link} link
+ * @param {(record: import('../../sdk/js/host/types.js').Message) => void} found gets the records of other users that are
  *   young enough to ring. The call may have ended
  */
 export function watchInvitations(link, found) {
-  const { driver } = link;
-  const isYoung = (/** @type {{time: number}} */ { time }) =>
-    Date.now() + driver.clockOffset - time < (driver.session.calls?.ring ?? -Infinity) * 1000;
-  const check = (/** @type {import('../../sdk/js/message.js').Message} */ m) => {
+  const isYoung = (/** @type {{time: number}} */ { time }) => link.now() - time < (link.ringTime ?? -Infinity);
+  const check = (/** @type {import('../../sdk/js/host/types.js').Message} */ m) => {
     if (m.call && !m.mine && isYoung(m)) found(m);
   };
 
   // A page that is loaded while it rings gets no event for the record.
   let hasSearched = false;
   async function search() {
-    if (hasSearched || !driver.session.calls) return;
-    const user = driver.session.user ?? '';
-    const { conversations } = await driver.request({ t: 'conversations', limit: SEARCHED, preview: true });
+    if (hasSearched || link.ringTime === undefined) return;
+    const user = link.user ?? '';
+    const { conversations } = await link.request({ t: 'conversations', limit: SEARCHED, preview: true });
 
     for (const entry of conversations) {
       const { kind, target, last, unread } = toConversation(entry, user);
@@ -35,7 +33,7 @@ export function watchInvitations(link, found) {
 
       // A history has whole messages, so it is read only where an unread record can be behind the last message.
       if (last.call || unread < 2) continue;
-      const { messages } = await driver.request({ t: 'history', kind, target, limit: Math.min(unread, SEARCHED) });
+      const { messages } = await link.request({ t: 'history', kind, target, limit: Math.min(unread, SEARCHED) });
       for (const m of messages) check(toMessage(m, user));
     }
     hasSearched = true;

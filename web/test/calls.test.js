@@ -123,15 +123,14 @@ test('a new page finds the young records of others, also below a newer text', as
     { kind: 1, target: 'cy', unread: 2, last: stored('yesterday', 86_400_000) },
   ];
   const requests = [];
-  const driver = {
-    clockOffset: TIME - Date.now(),
-    session: { user: 'ann', calls: null },
+  const link = Object.assign(new EventTarget(), {
+    now: () => TIME,
+    user: 'ann',
     async request({ t: type, target = '' }) {
       requests.push(`${type} ${target}`.trim());
       return { conversations, messages: history };
     },
-  };
-  const link = Object.assign(new EventTarget(), { driver });
+  });
   const found = [];
   watchInvitations(link, ({ id }) => found.push(id));
   const goLive = () => {
@@ -141,7 +140,7 @@ test('a new page finds the young records of others, also below a newer text', as
 
   await goLive();
   assert.deepEqual(requests, [], 'an app without calls');
-  driver.session.calls = { ring: 60 };
+  link.ringTime = 60_000;
   await goLive();
   await goLive();
   assert.deepEqual(found, ['young', 'last']);
