@@ -111,9 +111,10 @@ impl SessionRegistry {
 
     /// What the newest JWT among a user's sessions says about the user.
     pub fn introduction(&self, user: &UserKey) -> Option<Introduction> {
-        let sessions = self.sessions.lock();
-        let introductions =
-            sessions.per_user.get(user)?.iter().filter_map(|open| open.login.introduction.as_deref());
+        let sessions = self.sessions.lock().per_user.get(user)?.clone();
+        // The session of an erased user stays here until its transport has ended.
+        let running = sessions.iter().filter(|session| session.ended().is_none());
+        let introductions = running.filter_map(|session| session.login.introduction.as_deref());
         introductions.max_by_key(|introduction| introduction.created).cloned()
     }
 
