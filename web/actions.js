@@ -3,6 +3,7 @@
  * services.
  */
 
+import { fullName } from './format.js';
 import { keyOf, KIND, parseKey } from './model/conversation.js';
 import { EVERYBODY, matching } from './model/mentions.js';
 import { canWrite } from './model/permission.js';
@@ -11,7 +12,6 @@ import { explainOutside } from './chat/rooms.js';
 import { confirm } from './view/dialogs.js';
 import { hasCard, hasInfo } from './view/header.js';
 import { siteActions } from './view/menu.js';
-import { fullName } from './view/thread/subject.js';
 
 /** @typedef {import('./model/types.js').Conversation} Conversation */
 

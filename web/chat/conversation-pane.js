@@ -5,9 +5,9 @@
 import { parseKey } from '../model/conversation.js';
 import { parts } from '../parts.js';
 import { Composer } from '../view/composer.js';
-import { drawRestriction } from '../view/composer/restriction.js';
+import { restrictionView } from '../view/composer/restriction.js';
 import { SlowMode } from '../view/composer/slow-mode.js';
-import { drawHeader } from '../view/header.js';
+import { headerView } from '../view/header.js';
 import { openMenu } from '../view/menu.js';
 import { preloadNear } from '../view/preload.js';
 import { thumbnailOf } from '../view/preview.js';
@@ -35,6 +35,18 @@ export function conversationPane(needs) {
     greeting: () => (store.only || store.people.subject(store.open) ? ui.site.greeting : ''),
     ...messageActions(needs),
   });
+  const partner = () => store.people.partner(parseKey(store.open));
+  const drawHeader = headerView(ui, store, {
+    info: () => actions.info(store.open),
+    hasCards: () => contacts.isOffered,
+    card: () => actions.card(partner()),
+    person: (otherwise) => actions.person(partner(), store.open, otherwise),
+  });
+  const drawRestriction = restrictionView(ui, store, {
+    unblock: (user) => actions.block(user, false),
+    hasFriends: () => contacts.isOffered,
+    befriend: (user) => actions.befriend(user),
+  });
   const slowMode = new SlowMode(ui, store);
   const composer = composerOf(needs, thread, slowMode);
   views.thread = thread;
@@ -56,16 +68,9 @@ export function conversationPane(needs) {
     if (!changed.has('thread')) return;
     if (changed.has('all')) composer.resize();
 
-    const partner = () => store.people.partner(parseKey(store.open));
-    drawHeader(ui, store, {
-      info: () => actions.info(store.open),
-      card: contacts.isOffered ? () => actions.card(partner()) : null,
-      person: (otherwise) => actions.person(partner(), store.open, otherwise),
-    });
-
+    drawHeader();
+    drawRestriction();
     const c = store.conversations.get(store.open);
-    const befriend = contacts.isOffered ? (/** @type {string} */ user) => actions.befriend(user) : null;
-    if (c) drawRestriction(ui, store, c, { unblock: (user) => actions.block(user, false), befriend });
     if (composer.form.hidden) composer.discardRecording();
     composer.open(c?.key ?? '', c ? store.people.peer(c).name : '', c?.draft ?? '');
     slowMode.draw();

@@ -8,7 +8,7 @@ import { objectOf } from '../model/fields.js';
 import { findMentions, mentionedUsers } from '../model/mentions.js';
 import { audienceOf, textOf } from '../model/replies.js';
 import { refOf } from '../service/unconfirmed.js';
-import { mentionable } from '../view/formatted.js';
+import { mentionable } from '../view/mentions.js';
 import { previewIn } from '../view/preview.js';
 
 /** @typedef {import('../view/composer.js').Subject} Subject */

@@ -11,7 +11,7 @@ import { Store } from '../model/store.js';
 import { Friends } from '../service/friends.js';
 import { HostedGroups } from '../service/hosted.js';
 import { Names } from '../service/names.js';
-import { mentionable } from '../view/formatted.js';
+import { mentionable } from '../view/mentions.js';
 import { annsStore, error, FakeClient, groupMessage, message, settle, ui } from './support/client.js';
 import { chinese, english } from './support/texts.js';
 

@@ -16,8 +16,6 @@ import { outLink } from './links.js';
 /** @typedef {import('../model/inline.js').Part} Part */
 /** @typedef {import('./mentions.js').Mention} Mention */
 
-export { mentionable, mentionValues } from './mentions.js';
-
 /**
  * @param {string} text
  * @param {{markdown?: boolean, growing?: boolean, mentions?: Mention[]}} [options]

@@ -4,7 +4,8 @@
 
 import { KIND } from '../model/conversation.js';
 import { fill, h, setText } from './dom.js';
-import { drawSubject } from './thread/subject.js';
+import { drawer } from './draw.js';
+import { drawSubject, subjectValues } from './thread/subject.js';
 import { typingText } from './typing.js';
 
 /** @typedef {import('./ui.js').Ui} Ui */
@@ -14,45 +15,72 @@ import { typingText } from './typing.js';
 /**
  * @typedef {object} HeaderActions
  * @property {() => void} info shows the members of the open conversation
- * @property {(() => void) | null} card shows the card of the other user
+ * @property {() => boolean} hasCards
+ * @property {() => void} card shows the card of the other user
  * @property {(otherwise?: () => void) => void} person reports a click on the other user to the application
  */
 
-/** @param {Ui} ui @param {Store} store @param {HeaderActions} actions */
-export function drawHeader(ui, store, actions) {
-  const { t, texts, avatar, byId } = ui;
-  const c = store.conversations.get(store.open);
-  byId('nothing', HTMLElement).hidden = Boolean(c);
-  byId('conversation', HTMLElement).hidden = !c;
-  if (!c) return;
-  const peer = store.people.peer(c);
-  const online = store.people.isOnline(store.people.partner(c));
-  const head = byId('peer-avatar', HTMLElement);
-  const onclick = clickOf(ui, store, c, actions);
+/** Returns the function that draws it. @param {Ui} ui @param {Store} store @param {HeaderActions} actions */
+export function headerView(ui, store, actions) {
+  const { byId } = ui;
+  const onclick = () => {
+    const c = store.conversations.get(store.open);
+    if (c) clickOf(ui, store, c, actions)?.();
+  };
+  const title = drawer(ui, (/** @type {ReturnType<typeof titleValues>} */ values) => drawTitle(ui, values, onclick));
+  const status = drawer(ui, (/** @type {Parameters<typeof drawStatus>[1]} */ values) => drawStatus(ui, values));
+  const subject = drawer(ui, (/** @type {ReturnType<typeof subjectValues>} */ values) => drawSubject(ui, values));
+
+  return () => {
+    const c = store.conversations.get(store.open);
+    byId('nothing', HTMLElement).hidden = Boolean(c);
+    byId('conversation', HTMLElement).hidden = !c;
+    if (!c) return;
+
+    const values = titleValues(ui, store, c, actions);
+    title(values);
+    status({ text: statusText(ui, store, c), isTyping: store.typing.has(c.key), online: values.online });
+    subject(subjectValues(ui, store.people.subject(c.key), ui.has('header') ? values.peer.name : ''));
+  };
+}
+
+/** @param {Ui} ui @param {Store} store @param {Conversation} c @param {HeaderActions} actions */
+function titleValues(ui, store, c, actions) {
+  const { people } = store;
+  const isButton = Boolean(clickOf(ui, store, c, actions));
+  const isPerson = !people.showsMembers(c) || hasCard(store, c);
+  return {
+    peer: people.peer(c),
+    online: people.isOnline(people.partner(c)),
+    button: isButton && (c.kind === KIND.room ? 'room.info' : isPerson ? 'card' : 'group.info'),
+    person: !isButton && hasCard(store, c) && people.partner(c),
+  };
+}
+
+/** @param {Ui} ui @param {ReturnType<typeof titleValues>} values @param {() => void} onclick */
+function drawTitle({ t, avatar, byId }, { peer, online, button, person }, onclick) {
   const { dataset } = byId('peer', HTMLElement);
-  if (!onclick && hasCard(store, c)) dataset.person = store.people.partner(c);
+  if (person) dataset.person = person;
   else delete dataset.person;
-  const sign = JSON.stringify([peer, c.kind, online, Boolean(onclick), texts.revision]);
-  if (head.dataset.sign !== sign) {
-    head.dataset.sign = sign;
-    fill(head, avatar(peer, { online }));
-    const title = t(c.kind === KIND.room ? 'room.info' : !store.people.showsMembers(c) || hasCard(store, c) ? 'card' : 'group.info');
-    fill(byId('peer-name', HTMLElement), onclick ? h('button', { type: 'button', class: 'peer-info', title, onclick }, peer.name) : peer.name);
-  }
-  const status = byId('peer-status', HTMLElement);
-  status.classList.toggle('typing', store.typing.has(c.key));
-  status.classList.toggle('on', online);
-  setText(status, statusText(ui, store, c));
-  drawSubject(ui, store.people.subject(c.key), ui.has('header') ? peer.name : '');
+  fill(byId('peer-avatar', HTMLElement), avatar(peer, { online }));
+  fill(byId('peer-name', HTMLElement), button ? h('button', { type: 'button', class: 'peer-info', title: t(button), onclick }, peer.name) : peer.name);
   byId('log', HTMLElement).setAttribute('aria-label', t('thread.label', { name: peer.name }));
 }
 
+/** @param {Ui} ui @param {{text: string, isTyping: boolean, online: boolean}} values */
+function drawStatus({ byId }, { text, isTyping, online }) {
+  const status = byId('peer-status', HTMLElement);
+  status.classList.toggle('typing', isTyping);
+  status.classList.toggle('on', online);
+  setText(status, text);
+}
+
 /** What a click on the name does, if anything. @param {Ui} ui @param {Store} store @param {Conversation} c @param {HeaderActions} actions */
-function clickOf(ui, store, c, { info, card, person }) {
+function clickOf(ui, store, c, { info, hasCards, card, person }) {
   const members = hasInfo(store, c) && !store.people.hasTitle(c.key) ? info : undefined;
   if (!hasCard(store, c)) return members;
 
-  const open = members ?? card ?? undefined;
+  const open = members ?? (hasCards() ? card : undefined);
   return open || ui.site.hasPersonButtons ? () => person(open) : undefined;
 }
 

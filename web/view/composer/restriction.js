@@ -8,6 +8,7 @@
 import { KIND } from '../../model/conversation.js';
 import { canWrite, restrictionOf } from '../../model/permission.js';
 import { fill, h } from '../dom.js';
+import { drawer } from '../draw.js';
 
 /** @typedef {import('../ui.js').Ui} Ui */
 /** @typedef {import('../../model/store.js').Store} Store */
@@ -16,7 +17,10 @@ import { fill, h } from '../dom.js';
 /**
  * @typedef {object} NoticeActions
  * @property {(user: string) => void} unblock
- * @property {((user: string) => void) | null} befriend sends a friend request
+ * @property {() => boolean} hasFriends
+ * @property {(user: string) => void} befriend sends a friend request
+ *
+ * @typedef {{text: string, user: string, reason: string, hasButton: boolean}} Notice
  */
 
 /** The key of the text for each reason. */
@@ -40,52 +44,56 @@ function textKey({ people }, c, reason) {
   return TEXTS.get(reason) ?? 'thread.restricted';
 }
 
-/** @param {string} label @param {() => void} onclick */
-const link = (label, onclick) => [' ', h('button', { type: 'button', class: 'link', onclick }, label)];
-
-/** @param {Ui} ui @param {Store} store @param {Conversation} c @param {NoticeActions} actions */
-function contentOf(ui, store, c, { unblock, befriend }) {
+/** @param {Ui} ui @param {Store} store @param {Conversation} c @param {NoticeActions} actions @returns {Notice | null} */
+function noticeValues(ui, store, c, actions) {
   const { t } = ui;
   const { people, rights } = store;
-  const partner = people.partner(c);
-  if (people.blocked.has(partner)) {
-    const text = h('span', {}, t('thread.blocked', { name: people.peer(c).name }));
-    return [text, ...(rights.mayBlock ? link(t('thread.unblock'), () => unblock(partner)) : [])];
+  const user = people.partner(c);
+  if (people.blocked.has(user)) {
+    const text = t('thread.blocked', { name: people.peer(c).name });
+    return { text, user, reason: 'blocking', hasButton: rights.mayBlock };
   }
 
   const restriction = restrictionOf(store, c);
-  if (!restriction || canWrite(store, c)) return [];
+  if (!restriction || canWrite(store, c)) return null;
 
   const { reason, until } = restriction;
   const text = ui.withEnd(t(textKey(store, c, reason)), 'thread.until', until);
+  return { text, user, reason, hasButton: reason === 'not_friends' && actions.hasFriends() };
+}
+
+/** @param {Ui} ui @param {Notice} notice @param {NoticeActions} actions */
+function contentOf({ t }, { text, user, reason, hasButton }, { unblock, befriend }) {
+  /** @param {string} key @param {(user: string) => void} action */
+  const link = (key, action) =>
+    hasButton ? [' ', h('button', { type: 'button', class: 'link', onclick: () => action(user) }, t(key))] : [];
+
+  if (reason === 'blocking') return [h('span', {}, text), ...link('thread.unblock', unblock)];
   // The application can replace this notice, for example with a link to its login.
   if (reason === 'out_of_scope') return [h('slot', { name: 'read-only' }, text)];
-  if (reason === 'not_friends' && befriend) return [text, ...link(t('friend.ask'), () => befriend(partner))];
-  return [text];
+  return [text, ...link('friend.ask', befriend)];
 }
 
 /**
- * Shows the text field, the notice, or both. A hidden field keeps its draft.
+ * Returns the function that shows the text field, the notice, or both. A hidden field keeps its draft.
  * @param {Ui} ui
  * @param {Store} store
- * @param {Conversation} c
  * @param {NoticeActions} actions
  */
-export function drawRestriction(ui, store, c, actions) {
+export function restrictionView(ui, store, actions) {
   const { byId } = ui;
-  const composer = byId('composer', HTMLElement);
-  const hasField = canWrite(store, c);
-  if (!hasField && composer.contains(ui.focused)) byId('log', HTMLElement).focus({ preventScroll: true });
-  composer.hidden = !hasField;
+  const draw = drawer(ui, (/** @type {{hasField: boolean, notice: Notice | null}} */ { hasField, notice }) => {
+    const composer = byId('composer', HTMLElement);
+    if (!hasField && composer.contains(ui.focused)) byId('log', HTMLElement).focus({ preventScroll: true });
+    composer.hidden = !hasField;
 
-  const notice = byId('notice', HTMLElement);
-  const content = contentOf(ui, store, c, actions);
-  const renderKey = JSON.stringify([
-    c.key,
-    content.map((part) => (typeof part === 'string' ? part : part.textContent)),
-  ]);
-  if (notice.dataset.sign === renderKey) return;
-  notice.dataset.sign = renderKey;
-  notice.hidden = content.length === 0;
-  fill(notice, content);
+    const place = byId('notice', HTMLElement);
+    place.hidden = !notice;
+    fill(place, notice && contentOf(ui, notice, actions));
+  });
+
+  return () => {
+    const c = store.conversations.get(store.open);
+    if (c) draw({ hasField: canWrite(store, c), notice: noticeValues(ui, store, c, actions) });
+  };
 }

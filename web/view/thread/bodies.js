@@ -5,7 +5,8 @@
 import { bytes, duration, isJumbo } from '../../format.js';
 import { attachment } from '../media/attachment-card.js';
 import { h, icon, morph } from '../dom.js';
-import { formatted, mentionValues } from '../formatted.js';
+import { formatted } from '../formatted.js';
+import { mentionValues } from '../mentions.js';
 import { voice } from '../media/voice.js';
 import { directionOf } from '../../language/direction.js';
 import { card, image, place, video } from './pictures.js';
