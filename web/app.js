@@ -271,7 +271,7 @@ function followJoinLink() {
 /** @param {number | null} unread */
 function drawTitle(unread) {
   const caller = ringing && page?.store.people.peer(parseKey(ringing)).name;
-  const usual = unread ? `(${countText(unread)}) ${t('app')}` : t('app');
+  const usual = unread ? `(${t.number(countText(unread))}) ${t('app')}` : t('app');
   const title = caller ? `📞 ${t('call.incoming', { name: caller })}` : usual;
   if (document.title === title) return;
   document.title = title;

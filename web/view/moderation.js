@@ -3,6 +3,7 @@
  */
 
 import { distinctId } from '../format.js';
+import { directionOf } from '../language/direction.js';
 import { keyOf, KIND } from '../model/conversation.js';
 import { explain, field, formDialog, refill, select } from './contacts/controls.js';
 import { confirm, dialog } from './dialogs.js';
@@ -59,7 +60,12 @@ const senderOf = ({ store }, item) => store.people.name(item.from, keyOf(item.ki
 /** The message that a dialog is about. @param {Needs} page @param {Item} item */
 function quoteOf(page, item) {
   const words = previewIn(page.ui, item, page.store.people);
-  return h('blockquote', { class: 'quote' }, h('cite', {}, senderOf(page, item)), h('span', {}, words));
+  return h(
+    'blockquote',
+    { class: 'quote' },
+    h('cite', {}, senderOf(page, item)),
+    h('span', { dir: directionOf(words) }, words),
+  );
 }
 
 /** A switch that is off. @param {string} label */
@@ -179,7 +185,7 @@ export function penalise(page, { place, user, item, banned }, penalty) {
 export function removeReactions({ ui, sdk }, item) {
   const choices = (item.reactions ?? []).map(({ emoji, users }) => ({
     emoji,
-    ...option(`${reactionLabel(emoji)} ${users.length}`),
+    ...option(`${reactionLabel(emoji)} ${ui.t.number(users.length)}`),
   }));
 
   formDialog(ui, {

@@ -135,7 +135,7 @@ export class Book {
         'bell',
         t('requests.title'),
         () => showRequests(contacts),
-        badge(waiting, t('contacts.waiting', { n: waiting })),
+        badge(t, waiting, t('contacts.waiting', { n: waiting })),
       ),
       entry('invite', t('friend.find'), () => findPeople(contacts)),
       entry('people', t('new.groups'), () => page.actions.listGroups()),
