@@ -103,6 +103,7 @@ async function alertsFor(t, messages) {
   store.people.setBlocked('eve', true);
   announceArrivals({
     chat,
+    features: { all: [] },
     store,
     ui: Object.assign(new EventTarget(), ui, { signal: {}, announce: (text) => alerts.push(text) }),
     reading: { attention: () => 'away' },
