@@ -5,9 +5,7 @@
  */
 
 import { CONVERSATION_EVENTS } from '../../sdk/js/host/link.js';
-import { CONVERSATION_EVENTS } from '../../sdk/js/host/link.js';
 import { keyOf, KIND, parseKey } from '../model/conversation.js';
-import { ENTRY } from '../model/requests.js';
 import { ENTRY } from '../model/requests.js';
 
 /** Events within this time lead to one request, ms. */
