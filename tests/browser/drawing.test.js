@@ -59,7 +59,8 @@ async function drawAnew({ shadowRoot }) {
     if (!(node instanceof Element)) return [node.data];
     // These follow a timer, or the decoding of a sound.
     if (node.matches('#banner-text, #toast, #announce, .wave path')) return [];
-    const attributes = [...node.attributes].map(({ name, value }) => `${name}="${value.slice(0, 200)}"`);
+    const valueOf = ({ name, value }) => (name === 'class' ? [...node.classList].sort().join(' ') : value);
+    const attributes = [...node.attributes].map((one) => `${one.name}="${valueOf(one)}"`);
     return [`<${node.localName} ${attributes.sort().join(' ')}>`, ...[...node.childNodes].flatMap(lines), '</>'];
   }
 
