@@ -66,8 +66,11 @@ export function reactionsDrawer(note, { ui, actions, item }) {
     const focusedEmoji = place.contains(ui.focused) && ui.focused?.getAttribute('data-emoji');
     fill(place, buttons, rest > 0 && h('button', restProps, `+${rest}`));
 
-    if (!focusedEmoji) return;
     const successor = buttons.find((button) => button.dataset.emoji === focusedEmoji) ?? place.closest('li');
-    successor?.focus({ preventScroll: true });
+    if (focusedEmoji) successor?.focus({ preventScroll: true });
+
+    if (values) return;
+    place.remove();
+    place = undefined;
   });
 }
