@@ -217,6 +217,59 @@ site.test('a history that the back end has closed stays closed', {}, async (app)
   assert.deepEqual(await texts(cy, BIKE), []);
 });
 
+site.test('the list has an open history for a later member, with nothing unread', {}, async (app) => {
+  const [ann, cy] = await app.users('ann', 'cy');
+  const listed = async () =>
+    (await cy.ok({ t: 'conversations' })).conversations.map(({ last, unread }) => [last.content.content, unread]);
+  await prepare(app);
+  await ann.say(BIKE, 'early');
+
+  await prepare(app, { userId: 'cy' });
+  assert.deepEqual(await listed(), [['early', 0]]);
+  assert.equal((await cy.ok({ t: 'unread' })).unread, 0);
+
+  await app.call('group/quit', { groupId: 'bike', userId: 'cy' });
+  await ann.say(BIKE, 'meanwhile');
+  assert.deepEqual(await listed(), []);
+
+  await app.call('group/join', { groupId: 'bike', userId: 'cy' });
+  assert.deepEqual(await listed(), [['meanwhile', 0]]);
+
+  await app.call('group/history/set', { groupId: 'bike', open: 0 });
+  assert.deepEqual(await listed(), []);
+});
+
+site.test('the conversation of a pair tells how far the other one has read', {}, async (app) => {
+  const [ann, bo] = await app.users('ann', 'bo');
+  const entry = async (user) => (await user.ok({ t: 'conversation', ...BIKE })).conversation;
+  await prepare(app);
+  await ann.say(BIKE, 'read');
+  const { last, peer_read: before } = await entry(ann);
+  assert.equal(before, undefined);
+
+  await bo.ok({ t: 'read', ...BIKE, id: last.id });
+  await until(async () => (await entry(ann)).peer_read === last.id);
+  await ann.say(BIKE, 'unread');
+  assert.equal((await entry(ann)).peer_read, last.id);
+
+  await prepare(app, { userId: 'cy' });
+  assert.equal((await entry(ann)).peer_read, undefined);
+});
+
+site.test('a former member learns the name of a group, but no later one', {}, async (app) => {
+  const [bo, cy] = await app.users('bo', 'cy');
+  const nameFor = async (user) => (await user.ok({ t: 'conversation', ...BIKE })).former_name;
+  const quit = (userId) => app.call('group/quit', { groupId: 'bike', userId });
+  await prepare(app);
+
+  await quit(['bo', 'cy']);
+  assert.deepEqual([await nameFor(bo), await nameFor(cy)], [SUBJECT.title, undefined]);
+
+  await app.call('group/refresh', { groupId: 'bike', groupName: 'Sold' });
+  await quit('bo');
+  assert.equal(await nameFor(bo), undefined);
+});
+
 site.test('a dismissal ends the subject, and its id starts anew', {}, async (app) => {
   const [ann, bo, cy] = await app.users('ann', 'bo', 'cy');
   const dismiss = () => app.call('group/dismiss', { groupId: 'bike', userId: 'ann' });

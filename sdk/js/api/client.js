@@ -569,6 +569,17 @@ export class Client extends Emitter {
     return toConversation(conversation ?? null, this.user ?? '');
   }
 
+  /**
+   * The name of a group that the user has left.
+   * @param {number} kind
+   * @param {string} target
+   * @returns {Promise<string>} '': it has none, or was renamed or dismissed since
+   */
+  async formerName(kind, target) {
+    const { former_name: name } = await this.#request({ t: 'conversation', kind, target, preview: true });
+    return name ?? '';
+  }
+
   /** @param {number} kind @param {string} target @returns {Promise<void>} */
   async removeConversation(kind, target) {
     const { session } = this.#driver;

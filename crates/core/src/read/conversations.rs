@@ -16,7 +16,7 @@ use super::{
     ITEMS, Joined, MAX_UNREAD, Settings, Unread, View, access,
     amendments::Amendments,
     history::{self, Newest, is_shown},
-    imported, memberships,
+    imported, memberships, receipts,
     rows::FIRST_ROWS,
     settings,
     summaries::Summaries,
@@ -56,7 +56,7 @@ pub struct Listed {
     pub first_unread: Option<MessageId>,
     /// The newest unread message that mentions the user.
     pub mention: Option<MessageId>,
-    /// The newest message that the other user has read.
+    /// The newest message that the other user has read, also in a group that appears as a private chat.
     pub receipt: MessageId,
     /// Whether the user gets no push notifications for it.
     pub do_not_disturb: bool,
@@ -134,8 +134,16 @@ struct Candidate {
     /// The newest message of a group. `None` for a conversation of two users, whose message is loaded later,
     /// and for a group in which the search has given up (`Newest::Before`).
     last: Option<Arc<Item>>,
-    /// Which messages of the group the user sees. `None` for a conversation of two users.
+    /// Which messages of the group the user sees, see [`Lister::newest_readable`]. `None` for a conversation
+    /// of two users.
     access: Option<Access>,
+}
+
+impl Candidate {
+    /// The messages of a group that can be unread. Those from before a join are not among them.
+    fn received(&self) -> Option<Access> {
+        self.access.clone().map(|access| Access { open: false, ..access })
+    }
 }
 
 impl<'a> Lister<'a> {
@@ -175,11 +183,31 @@ impl<'a> Lister<'a> {
             return Ok(Some(row.message));
         }
 
-        Ok(match history::newest(self.view, group.id, reader)? {
+        let Some(key) = GroupKey::named_by(self.user, &group.conversation) else { return Ok(None) };
+        Ok(match self.newest_readable(&key, &mut group.access.clone())? {
             Newest::Message(item) => Some(item.concerned().message),
             Newest::Before(id) => Some(id),
             Newest::Nothing => None,
         })
+    }
+
+    /// The newest message that a member can read. Opens `access` if the history is open, and the member has
+    /// not received the newest message.
+    fn newest_readable(&self, group: &GroupKey, access: &mut Access) -> Result<Newest> {
+        let newest = |access: &Access| {
+            let reader = self.reader.in_group(access);
+            history::newest(self.view, group.conversation(), reader)
+        };
+
+        // A message since the last join is newer than all that an open history adds.
+        let received = newest(access)?;
+        let is_since_join = matches!(&received, Newest::Message(item) if item.at() >= access.changes.term());
+        if is_since_join || !memberships::has_open_history(self.view, group)? {
+            return Ok(received);
+        }
+
+        access.open = true;
+        newest(access)
     }
 
     /// The pinned conversations, and the order of the others before `before`.
@@ -257,12 +285,12 @@ impl<'a> Lister<'a> {
     /// `None` if the user is no member, sees no message, or has removed the group from the list.
     fn candidate_of_group(&self, id: ConversationId, summary: Summary) -> Result<Option<Candidate>> {
         let Some(group) = GroupKey::named_by(self.user, &summary.conversation) else { return Ok(None) };
-        let access = access(self.view, &group, self.user.id())?;
+        let mut access = access(self.view, &group, self.user.id())?;
         if !access.changes.is_member() {
             return Ok(None);
         }
 
-        let (newest, last) = match history::newest(self.view, id, self.reader.in_group(&access))? {
+        let (newest, last) = match self.newest_readable(&group, &mut access)? {
             Newest::Message(item) if !imported::is_removed(self.view, id, &summary.removed, &item)? => {
                 (item.concerned().message, Some(item))
             }
@@ -315,14 +343,21 @@ impl<'a> Lister<'a> {
 
     /// Loads the last message of a conversation, and counts its unread ones.
     fn list(&self, view: View<'_>, candidate: Candidate, settings: &Settings) -> Result<Listed> {
-        let reader = self.reader.within(candidate.access.as_ref());
-        let unread = unread(view, candidate.id, reader, &candidate.summary.read)?;
+        let received = candidate.received();
+        let unread =
+            unread(view, candidate.id, self.reader.within(received.as_ref()), &candidate.summary.read)?;
         let last = self.last(view, &candidate)?;
 
         let Summary { conversation, mut receipt, .. } = candidate.summary;
         // Without a receipt from the other user, the imported messages count as read.
         if conversation.kind == Kind::Private && receipt == MessageId::default() {
             receipt = imported::read_upto(view, candidate.id)?.unwrap_or_default();
+        }
+        if conversation.kind == Kind::Group
+            && let Some(group) = GroupKey::named_by(self.user, &conversation)
+        {
+            let reader = self.reader.within(candidate.access.as_ref());
+            receipt = receipts::read_by_peer(view, &group, reader)?.unwrap_or_default();
         }
 
         Ok(Listed {
@@ -502,7 +537,8 @@ fn sum_unread(view: View<'_>, user: &UserKey, is_included: impl Fn(&Conversation
     let mut total = Unread::default();
     for places in places.chunks(ROWS) {
         for candidate in lister.candidates(places)?.into_iter().flatten() {
-            let reader = lister.reader.within(candidate.access.as_ref());
+            let received = candidate.received();
+            let reader = lister.reader.within(received.as_ref());
             let unread = count_unread(view, candidate.id, reader, &candidate.summary.read)?;
             total.count += unread.count;
             total.partial |= unread.partial;

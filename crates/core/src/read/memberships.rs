@@ -169,6 +169,25 @@ pub fn groups_after(
     Ok((joined(view, user, page)?.into_iter().zip(names).map(named).collect(), more))
 }
 
+/// The name of a group that the user has left. `None` if the group got it after the leave, because the user
+/// has never seen such a name.
+pub fn former_name(view: View<'_>, user: &UserKey, which: &Conversation) -> Result<Option<Arc<str>>> {
+    let group = GroupKey::named_by(user, which).filter(|group| group.kind.has_stored_members());
+    let Some(group) = group else { return Ok(None) };
+    let Access { changes, dismissed, .. } = access(view, &group, user.id())?;
+
+    // A leave can be repeated. The first one after the last join has ended the membership.
+    let Some((joined, _)) = changes.iter().filter(|(_, is_join)| *is_join).last() else { return Ok(None) };
+    let Some((left, _)) = changes.iter().find(|(at, _)| *at > joined) else { return Ok(None) };
+    let is_of_erased_user = view.reader(user)?.erased() >= Some(joined);
+    if joined < dismissed || is_of_erased_user || changes.is_withdrawn() {
+        return Ok(None);
+    }
+
+    let name = group_setting(view, &group, GroupSetting::Name)?;
+    Ok(name.filter(|name| name.at <= left).and_then(|name| name.text().cloned()))
+}
+
 /// Which messages of a group a user receives and counts.
 pub fn access(view: View<'_>, group: &GroupKey, user: &str) -> Result<Access> {
     let changes = view.store.member(group.conversation(), user)?;

@@ -65,8 +65,8 @@ pub use groups::{
 pub use history::{Direction, HistoryPage, history};
 pub use imported::{imported, imported_anywhere, message_id};
 pub use memberships::{
-    Joined, Memberships, Named, RECENTLY_LEFT, access, as_reader, groups, groups_after, is_banned, readable,
-    room_access,
+    Joined, Memberships, Named, RECENTLY_LEFT, access, as_reader, former_name, groups, groups_after,
+    is_banned, readable, room_access,
 };
 pub use penalties::{Penalties, penalties};
 pub use receipts::{Readers, readers};

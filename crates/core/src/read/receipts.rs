@@ -7,15 +7,21 @@
 use super::{
     View,
     groups::{dismissed, members},
+    history::is_shown,
     memberships::{access, has_open_history},
+    rows::Rows,
+    subjects::{only_other_member, subject},
 };
 use crate::{
-    access::Access,
+    access::{Access, Reader},
     log::{Fact, FactKey, FactValue, GroupKey, Item},
-    model::Timestamp,
-    store::Result,
+    model::{MessageId, Timestamp},
+    store::{Result, ScanOrder},
 };
 use std::sync::Arc;
+
+/// [`read_by_peer`] gives up after this many unread rows.
+const MAX_UNREAD_ROWS: usize = 1_000;
 
 /// Who has read a message of a group.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -79,6 +85,33 @@ pub fn readers(
         }
     }
     Ok(Some(all))
+}
+
+/// The newest message that the [peer](super::Appearance::peer) of `reader` has read. `None` in a group
+/// without a peer.
+pub(super) fn read_by_peer(
+    view: View<'_>,
+    group: &GroupKey,
+    reader: Reader<'_>,
+) -> Result<Option<MessageId>> {
+    if subject(view, group)?.is_none() {
+        return Ok(None);
+    }
+    let Some(peer) = only_other_member(view, group, reader.user())? else { return Ok(None) };
+    let mark = view.store.fact(&FactKey::ReadUpto(group.clone(), peer))?;
+    let Some(FactValue::Vector(read)) = mark.and_then(|fact| fact.value) else { return Ok(None) };
+
+    let mut scan = Rows::new(view, group.conversation(), reader.ids(), ScanOrder::Descending);
+    let mut unread_rows = 0;
+    while unread_rows < MAX_UNREAD_ROWS
+        && let Some(rows) = scan.next()?
+    {
+        if let Some((_, row)) = rows.iter().find(|(_, row)| read.covers(row.item) && is_shown(reader, row)) {
+            return Ok(Some(row.message));
+        }
+        unread_rows += rows.len();
+    }
+    Ok(None)
 }
 
 /// The time of a member's read mark, if it covers this message. An imported message counts as read when it

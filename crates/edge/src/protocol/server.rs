@@ -122,6 +122,8 @@ pub enum Response {
     Conversations(ListPage),
     /// To `conversation`.
     Conversation(Option<Listed>),
+    /// To `conversation`: the name of a group that the user has left.
+    FormerGroup(Arc<str>),
     /// To `unread`.
     Unread(Unread),
     /// To `users`.

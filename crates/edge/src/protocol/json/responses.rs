@@ -73,6 +73,10 @@ pub(super) fn fields(object: &mut Object<'_>, user: &UserKey, response: &Respons
             next(object, page.next);
         }
         Response::Conversation(Some(listed)) => conversation(object.key("conversation"), user, listed),
+        Response::FormerGroup(name) => {
+            object.key("conversation").extend_from_slice(b"null");
+            object.text("former_name", name);
+        }
         Response::Conversation(None) => object.key("conversation").extend_from_slice(b"null"),
         Response::Unread(unread) => {
             object.number("unread", unread.count as u64).flag("unread_partial", unread.partial);

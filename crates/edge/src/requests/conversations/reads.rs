@@ -120,14 +120,17 @@ fn keep_order(session: &Arc<Session>, order: Order) {
 pub(crate) async fn conversation(session: Arc<Session>, which: Conversation, preview: bool) -> Result {
     rooms::check_readable(&session, &which).await?;
     let user = session.client.user.clone();
-    let listed = session.hub.read(move |view| {
-        let mut listed = read::conversation(view, &user, &which)?;
-        if preview && let Some(listed) = &mut listed {
+    let response = session.hub.read(move |view| {
+        let Some(mut listed) = read::conversation(view, &user, &which)? else {
+            let name = read::former_name(view, &user, &which)?;
+            return Ok(name.map_or(Response::Conversation(None), Response::FormerGroup));
+        };
+        if preview {
             listed.shorten();
         }
-        Ok(listed)
+        Ok(Response::Conversation(Some(listed)))
     });
-    Ok(Response::Conversation(listed.await?))
+    Ok(response.await?)
 }
 
 pub(crate) async fn unread(session: Arc<Session>, with_muted: bool) -> Result {
