@@ -3,6 +3,7 @@
  * services.
  */
 
+import { isFailure } from './base/errors.js';
 import { fullName } from './format.js';
 import { keyOf, KIND, parseKey } from './model/conversation.js';
 import { EVERYBODY, matching } from './model/mentions.js';
@@ -117,8 +118,11 @@ export class Actions {
       ...this.#source,
       suggest: async () => choices(keys()),
       find: async (/** @type {string} */ text) => {
-        const users = this.ui.has('new-chat') ? await this.search.find(text).catch(() => []) : []; // the known conversations need no connection
-        return choices([...matching(this.#choices(keys()), text).map((c) => c.id), ...users.map((p) => keyOf(KIND.private, p.id))]);
+        const known = matching(this.#choices(keys()), text).map((c) => c.id);
+        // The known conversations need no connection.
+        const nobody = (/** @type {unknown} */ e) => (isFailure(e) && !known.length ? Promise.reject(e) : []);
+        const users = this.ui.has('new-chat') ? await this.search.find(text).catch(nobody) : [];
+        return choices([...known, ...users.map((p) => keyOf(KIND.private, p.id))]);
       },
     };
   }
@@ -132,8 +136,10 @@ export class Actions {
   }
 
   #myGroups() {
-    const loaded = this.names.loadGroups();
     const { people } = this.store;
+    const loaded = this.names.loadGroups().then(() => {
+      if (this.names.groupsFailure && !people.groupKeys().length) throw this.names.groupsFailure;
+    });
     const all = () => loaded.then(() => this.#choices(people.groups().map((g) => g.key).filter((key) => !people.isPair(parseKey(key)))));
     const source = { suggest: all, find: async (/** @type {string} */ text) => matching(await all(), text), hint: () => this.ui.t('new.groups.none') };
     return { ...this.#source, ...source, incomplete: () => false };

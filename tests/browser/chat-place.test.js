@@ -59,6 +59,28 @@ describe('the place in a chat', () => {
     await ann.leave();
   });
 
+  it('keeps the keyboard on the screen, and next to a deleted message', async (t) => {
+    const [pia, phone] = [await connect(t, 'pia'), await connect(t, 'rex')];
+    const sent = await Promise.all(range(40).map((n) => pia.send(text(`line ${n}.`, 'rex'))));
+    await phone.read(1, 'pia', sent.at(-1).id);
+    const rex = await Person.login('Rex');
+    const selected = () => rex.page.locator('.message:focus .text').innerText();
+    await rex.open('Pia');
+    await rex.message('line 15.').evaluate((li) => (li.closest('#log').scrollTop = li.offsetTop));
+    const lowest = (await screen(rex)).at(-1).text;
+
+    await rex.page.locator('#log').press('ArrowUp');
+    assert.equal(await selected(), lowest);
+
+    await rex.message('line 17.').press('Enter');
+    await rex.page.getByRole('menuitem', { name: 'Delete for me' }).press('Enter');
+    await rex.page.getByRole('dialog').getByRole('button').last().press('Enter');
+    await rex.message('line 17.').waitFor({ state: 'detached' });
+    await rex.page.keyboard.press('ArrowUp');
+    assert.equal(await selected(), 'line 16.');
+    await rex.leave();
+  });
+
   it('keeps the message that the user reads when a group has got more than a device receives', async (t) => {
     const [kim, phone] = [await connect(t, 'kim'), await connect(t, 'jo')];
     const { kind, target } = await kim.createGroup('Trip', ['jo']);

@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';
+import { until } from '../support/wait.js';
 import { inspect, publish, useChatPage } from './support/chat-page.js';
 import { shows } from './support/contacts.js';
 import { it } from './support/it.js';
@@ -27,5 +28,41 @@ describe('the search of the chat page', () => {
     await fay.page.locator('#back').tap();
     assert.equal(await fay.page.getByRole('searchbox').inputValue(), '京');
     await fay.leave();
+  });
+
+  it('names a group that the user has left', async () => {
+    const { server } = Person;
+    await server.token('gil');
+    await server.api('group/create', { userId: 'gil', groupId: 't7', groupName: 'Ticket 7' });
+    const message = { objectName: 'RC:TxtMsg', content: '{"content":"Your refund"}' };
+    await server.api('message/group/publish', { fromUserId: 'hong', toGroupId: 't7', ...message });
+    await server.api('group/quit', { userId: 'gil', groupId: 't7' });
+    const gil = await Person.login('Gil');
+    await gil.page.getByRole('searchbox').fill('refund');
+    await shows(gil.page.locator('#list .hit .chat-name'), ['Ticket 7']);
+    await gil.leave();
+  });
+
+  it('claims no empty result without a network', async () => {
+    for (const content of ['At the harbour', 'See you']) await publish('hong', 'hal', 'RC:TxtMsg', { content });
+    const hal = await Person.login('Hal');
+    const { page, context } = hal;
+    await page.locator('#list', { hasText: 'See you' }).waitFor();
+    await context.setOffline(true);
+    await page.locator('#banner', { hasText: 'No connection' }).waitFor();
+    await page.clock.install();
+
+    await page.getByRole('searchbox').fill('harbour');
+    await until(async () => {
+      assert.doesNotMatch(await page.locator('#list').innerText(), /No results/);
+      await page.clock.fastForward(10_000);
+      return page.locator('#list').getByRole('alert').isVisible();
+    }, 'the list reports the failure');
+
+    await context.setOffline(false);
+    await page.locator('#banner').waitFor({ state: 'hidden' });
+    await page.locator('#list').getByRole('button', { name: 'Try again' }).click();
+    await shows(page.locator('#list .hit-text'), ['At the harbour']);
+    await hal.leave();
   });
 });

@@ -61,6 +61,17 @@ describe('the text field', () => {
     await ann.leave();
   });
 
+  it('leaves a word to the emoji picker that the keyboard has opened', async (t) => {
+    const di = await visit(t, 'writing-di');
+    const { page } = di;
+    await page.locator('#emoji').press('Enter');
+    await page.locator('.emoji-grid button:focus').waitFor();
+    await page.keyboard.type('pizza');
+    await page.keyboard.press('Enter');
+    assert.equal(await page.inputValue('#input'), '🍕');
+    await di.leave();
+  });
+
   it('has an emoji picker that loads its list when it opens, searches it, and works without it', async (t) => {
     const cy = await visit(t, 'writing-cy', { expected: [/emoji\.json/] });
     const { page } = cy;

@@ -252,6 +252,25 @@ describe('the element in an app', () => {
     await app.leave();
   });
 
+  it('shows the message of a notification, wherever the open chat was', async (t) => {
+    const [pat, ray] = [await connect(t, 'pat'), await token('ray')];
+    const sent = await Promise.all(Array.from({ length: 40 }, (_, n) => pat.send(text(`line ${n}.`, 'ray'))));
+    const app = await openApp(t);
+    await set(app, { token: ray });
+    await app.run((chat) => chat.open({ with: 'pat' }));
+    await app.message('line 39.').waitFor();
+    const isOnScreen = (li) => {
+      const log = li.closest('#log');
+      return li.offsetTop >= log.scrollTop && li.offsetTop < log.scrollTop + log.clientHeight;
+    };
+
+    for (const [line, id] of [[39, sent[39].id], [2, sent[2].id], [39]]) {
+      await app.run((chat, data) => chat.openNotification(data), { user: 'ray', kind: 1, target: 'pat', id });
+      await until(() => app.message(`line ${line}.`).evaluate(isOnScreen), `line ${line} is on the screen`);
+    }
+    await app.leave();
+  });
+
   it('registers a native device in a closed button, opens its notification, and ends with its user', async (t) => {
     const [ida, jo, kim] = [await connect(t, 'ida'), await token('jo'), await token('kim')];
     const app = await openApp(t, '<hongyan-chat floating></hongyan-chat>');

@@ -20,6 +20,12 @@ export function retryAfterOf(e) {
 /** Whether the same request can succeed later. @param {unknown} e */
 export const isPassing = (e) => ['network', 'busy', 'not_supported'].includes(code(e));
 
+/** Whether the server has not answered a request, or could not work on it now. @param {unknown} e */
+export const isTemporary = (e) => ['network', 'timeout', 'busy', 'rate_limited', 'internal'].includes(code(e));
+
+/** Whether a request has failed, as opposed to a refusal, which is an answer. @param {unknown} e */
+export const isFailure = (e) => isTemporary(e) || code(e) === 'closed';
+
 /** Whether another token can help. @param {unknown} e */
 export const needsNewToken = (e) => ['bad_token', 'token_expired'].includes(code(e));
 

@@ -11,6 +11,8 @@ export class Navigation extends EventTarget {
   moves = 0;
   /** The conversation to open as soon as the chat has it: that of a notification, or the last one. */
   wanted = '';
+  /** The conversation of a tapped notification, until it is open. */
+  #notified = '';
 
   /** @param {import('./assembly.js').Needs<'ui' | 'store' | 'root' | 'views' | 'drawing' | 'chat' | 'memory'>} needs */
   constructor({ ui, store, root, views, drawing, chat, memory }) {
@@ -37,6 +39,7 @@ export class Navigation extends EventTarget {
 
     this.#move();
     this.wanted = '';
+    if (key !== this.#notified) this.#notified = '';
     if (c.kind === KIND.room) memory.restoreDrafts(key);
     if (!searching) views.list?.clearSearch();
     // An element with one conversation opens it again with each session, which is not the user's choice.
@@ -58,6 +61,21 @@ export class Navigation extends EventTarget {
     const { wanted } = this;
     const isAllowed = this.root.isConnected && (!store.only || wanted === store.only);
     if (isAllowed && wanted !== store.open && store.conversations.has(wanted)) this.open(wanted, 'none');
+    if (this.#notified && this.#notified === store.open) this.showNotified();
+  }
+
+  /** The user has tapped a notification. The chat may not be shown yet. @param {string} key */
+  openNotified(key) {
+    this.wanted = this.#notified = key;
+    this.openWanted();
+  }
+
+  /** Brings a notification's message in the open conversation onto the screen. @param {string} [id] default: the newest */
+  showNotified(id) {
+    this.#notified = '';
+    this.ui.closeAll();
+    if (id) this.show(id, this.ui.t('search.gone'));
+    else this.views.thread?.toEnd();
   }
 
   /** Opens the conversation of a message at its place. @param {import('../model/types.js').Message} m */

@@ -299,9 +299,13 @@ export class HongyanChat extends Additions {
     while (this.#isQueued || isStarting()) await this.#nextDraw();
     if (this.#runs.isLoggedOut) return false;
 
-    const address = (await this.#chat()).addressOfNotification(payload);
-    if (address) await this.open(address);
-    return address !== undefined;
+    const chat = await this.#chat();
+    const address = chat.addressOfNotification(payload);
+    if (!address) return false;
+
+    await this.open(address);
+    chat.showNotified(payload);
+    return true;
   }
 
   /** Closes the topmost menu or dialog, or in a narrow chat the conversation. Returns whether there was one. */

@@ -293,6 +293,12 @@ export class Interface {
     return notification?.user === this.page.store.people.me.id ? addressIn(notification) : undefined;
   }
 
+  /** Shows the message of a notification, unless the user has gone elsewhere. @param {unknown} payload */
+  showNotified(payload) {
+    const { kind = 0, target = '', id } = readNotification(payload) ?? {};
+    if (keyOf(kind, target) === this.page.store.open) this.page.navigation.showNotified(id);
+  }
+
   /** Shows the conversation of the last page, if the list has it. @param {string} key */
   reopen(key) {
     const { page } = this;

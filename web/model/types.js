@@ -169,6 +169,7 @@
  *   searchMessages(query: MessageQuery): Promise<{messages: Message[], more: boolean, next?: string, indexing: boolean}>,
  *   conversations(options?: {limit?: number, before?: string, preview?: boolean}): Promise<{conversations: any[], more: boolean, next?: string}>,
  *   conversation(kind: number, target: string, options?: {preview?: boolean}): Promise<any>,
+ *   formerName(kind: number, target: string): Promise<string>,
  *   removeConversation(kind: number, target: string): Promise<unknown>,
  *   setConversation(kind: number, target: string, settings: {dnd?: boolean, pinned?: boolean}): Promise<unknown>,
  *   block(user: string): Promise<unknown>,

@@ -2,6 +2,7 @@
  * Requests the names of the users and groups that the page shows.
  */
 
+import { isFailure } from '../base/errors.js';
 import { isId } from '../format.js';
 import { describe, reactors, usersIn } from '../model/content.js';
 import { hasMembers, keyOf, KIND } from '../model/conversation.js';
@@ -31,10 +32,14 @@ function groupNameIn(m) {
 
 /** Emits `erased` when a user has ceased to exist. */
 export class Names extends EventTarget {
+  /** Why the last request for the groups has failed. @type {unknown} */
+  groupsFailure;
   /** @type {Set<string>} ids of the users that were requested */
   #requested = new Set();
   /** @type {Set<string>} keys of the groups that were requested */
   #requestedGroups = new Set();
+  /** The requests for the names of former groups, by key. @type {Map<string, Promise<void>>} */
+  #formerNames = new Map();
   /** When each user was last requested. @type {Map<string, number>} */
   #asked = new Map();
   /** `reused` of each user, or 0. It changes if the user is erased and the id is registered again. @type {Map<string, number>} */
@@ -137,12 +142,38 @@ export class Names extends EventTarget {
     }
   }
 
-  /** The server has no names for the groups that the user has left. The notices that the page has loaded can have them. */
+  /** Loads the names that the page lacks of groups which the user has left. @param {{kind: number, target: string}[]} conversations */
+  async loadFormer(conversations) {
+    const { people } = this.store;
+    await this.#loadingGroups;
+    const requests = conversations.map(({ kind, target }) => {
+      const key = keyOf(kind, target);
+      if (!people.isFormer({ key, kind }) || people.group(key)?.name) return undefined;
+      if (!this.#formerNames.has(key)) this.#formerNames.set(key, this.#loadFormer(key, kind, target));
+      return this.#formerNames.get(key);
+    });
+    await Promise.all(requests);
+  }
+
+  /** @param {string} key @param {number} kind @param {string} target */
+  async #loadFormer(key, kind, target) {
+    const { people } = this.store;
+    try {
+      const name = await this.client.formerName(kind, target);
+      if (name && people.isFormer({ key, kind })) people.setGroup(key, { name, member: false });
+    } catch (e) {
+      if (isFailure(e)) this.#formerNames.delete(key); // requested again with the next change
+    }
+  }
+
+  /** The server has no name for a group that was renamed or dismissed after the user had left. Its notices can have one. */
   #nameFormerGroups() {
     const { conversations, threads, people } = this.store;
     for (const c of conversations.values()) {
       const group = people.group(c.key);
-      if (c.kind !== KIND.group || !c.last || group?.name || !people.isFormer(c)) continue;
+      if (!c.last || group?.name || !people.isFormer(c)) continue;
+      if (!this.#formerNames.has(c.key)) this.loadFormer([c]);
+      if (c.kind !== KIND.group) continue;
       const names = [...(threads.get(c.key)?.items ?? []), c.last].map(groupNameIn);
       const lastName = names.findLast(Boolean) ?? group?.lastName ?? '';
       if (lastName !== group?.lastName) people.setGroup(c.key, { lastName, member: false });
@@ -185,8 +216,10 @@ export class Names extends EventTarget {
         const groups = await this.client.groups();
         // An outdated list would make a new group look like a former one.
         this.store.people.setGroups(groups, !this.#groupsChanged);
+        this.groupsFailure = undefined;
       }
-    } catch {
+    } catch (e) {
+      this.groupsFailure = e;
       this.#requestedGroups.clear();
     } finally {
       this.#loadingGroups = undefined;

@@ -108,5 +108,11 @@ export class ReadMarks {
     const item = this.store.threads.get(key)?.items.findLast((i) => i.mine && i.state === 'sent' && !i.recalled);
     if (!item || this.#large.has(key) || isReadByAll(item, this.store.people)) return;
     await this.loadReaders(item).catch((e) => code(e) === 'not_supported' && this.#large.add(key));
+
+    // The other person of a pair may have read only earlier messages. The conversation tells which.
+    const c = this.store.conversations.get(key);
+    if (!c || !this.store.people.partner(c) || item.id <= c.peerRead) return;
+    const isInDoubt = (/** @type {Item} */ { mine, id }) => mine && id > c.peerRead && id < item.id;
+    if (this.store.threads.get(key)?.items.some(isInDoubt)) this.store.outdate('conversation', key);
   }
 }

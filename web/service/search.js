@@ -2,7 +2,7 @@
  * Finds messages, and users by name. If the server does not allow that, it finds users by their full id.
  */
 
-import { code } from '../base/errors.js';
+import { code, isFailure } from '../base/errors.js';
 import { isOmitted } from '../model/classes.js';
 import { firstBytes, fitsId, ID_BYTES } from '../format.js';
 import { matching } from '../model/mentions.js';
@@ -100,12 +100,19 @@ export class Search {
     const turn = ++this.#turn;
     if (!query) return [];
     const known = matching(people.others(), query);
+    /** @type {unknown} */
+    let failure;
+    const nobody = (/** @type {unknown} */ e) => {
+      if (isFailure(e)) failure = e;
+      return [];
+    };
     const [{ found, more }, friends, exact] = await Promise.all([
-      this.#ask(query, turn), this.friends(query, LIMIT).catch(() => []), this.byHandle(query).catch(() => []),
+      this.#ask(query, turn), this.friends(query, LIMIT).catch(nobody), this.byHandle(query).catch(nobody),
     ]);
     people.add([...exact, ...friends, ...found]);
     const ids = new Set([...exact, ...known, ...friends, ...found].map((p) => p.id));
     ids.delete(people.me.id);
+    if (failure && !ids.size) throw failure;
     if (turn === this.#turn) this.incomplete = more || ids.size > LIMIT;
     return [...ids].slice(0, LIMIT).map((id) => people.person(id));
   }

@@ -10,7 +10,7 @@
  * request that fails for a temporary reason is repeated.
  */
 
-import { code } from '../base/errors.js';
+import { isTemporary } from '../base/errors.js';
 import { AFTER_EVENT, AFTER_USE } from '../model/outdated.js';
 
 /** @typedef {import('../model/outdated.js').Part} Part */
@@ -29,9 +29,8 @@ const TICK = 15_000;
 const AGAIN = 3000;
 /** The request for one conversation waits at least this long, so that a burst of its events causes only one, ms. */
 const GATHER = 100;
-/** Pause before a request is repeated after an error in `TEMPORARY`, ms. */
+/** Pause before a request is repeated after a temporary error, ms. */
 const RETRY = 3000;
-const TEMPORARY = ['network', 'timeout', 'busy', 'rate_limited', 'internal'];
 
 export class Sync {
   /** By part and key. @type {Map<string, Job>} */
@@ -181,7 +180,7 @@ export class Sync {
     try {
       await this.#loaders[part](key);
     } catch (e) {
-      if (TEMPORARY.includes(code(e))) this.#outdate([part, key, RETRY]);
+      if (isTemporary(e)) this.#outdate([part, key, RETRY]);
     }
   }
 }

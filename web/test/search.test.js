@@ -74,3 +74,15 @@ test('files come from the history while the index is incomplete, or if search is
     );
   }
 });
+
+test('a search for users fails if a part of it fails and nobody is found', async () => {
+  const client = new FakeClient();
+  client.answers.searchUsers = { users: [], more: false };
+  const search = new Search(client, annsStore());
+
+  search.byHandle = () => Promise.reject(error('not_found'));
+  assert.deepEqual(await search.find('zoe'), []);
+
+  search.friends = () => Promise.reject(error('timeout'));
+  await assert.rejects(search.find('zoe'), { code: 'timeout' });
+});

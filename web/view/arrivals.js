@@ -89,6 +89,8 @@ function notify(page, c) {
   const body = m.from === peer.id ? text : ui.t('list.from', { name: people.name(m.from, c.key), text });
   page.alerts.notify(c, fullName(peer), body, () => {
     page.host.reveal();
+    page.ui.closeAll();
     page.navigation.open(c.key, 'field');
+    page.navigation.showNotified();
   });
 }

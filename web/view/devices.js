@@ -29,7 +29,7 @@ export function showDevices(ui, { token }) {
 
   const list = h('ul', { class: 'people' });
   const error = h('p', { class: 'error', role: 'alert' });
-  const hint = h('p', { class: 'hint' }, t('thread.loading'));
+  const hint = h('p', { class: 'hint' }, h('span', { class: 'spinner', 'aria-hidden': 'true' }));
   const onAdd = () => addDevice(ui, ask).addEventListener('close', () => load());
   const add = h(
     'button',

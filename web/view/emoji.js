@@ -2,7 +2,7 @@
  * The emoji picker, with its search.
  *
  * Opened with the mouse, it focuses its search. A click on an emoji returns the focus to the text field (composer/focus.js).
- * With the keyboard, the arrow keys select an emoji, and Escape closes.
+ * With the keyboard, the arrow keys select an emoji, and Escape closes. What the user types goes to the search.
  */
 
 import style from '../styles/emoji.css';
@@ -10,6 +10,7 @@ import { basicEmoji, findEmoji } from '../model/emoji.js';
 import { forward } from './direction.js';
 import { fill, focusIn, h, isComposing } from './dom.js';
 import { loadEmoji } from './composer/emoji-list.js';
+import { typesCharacter } from './composer/focus.js';
 import { adoptSheet } from './sheets.js';
 
 /** @typedef {import('./ui.js').Ui} Ui */
@@ -63,6 +64,7 @@ export class EmojiPicker {
     this.#button.ariaExpanded = 'true';
     if (withMouse) this.#search.focus({ preventScroll: true });
     addEventListener('pointerdown', (e) => this.#pressed(e), { capture: true, signal });
+    for (const element of [this.#panel, this.#button]) element.addEventListener('keydown', (e) => this.#typed(e), { signal });
 
     // Without the list, there is no search. The next opening asks again.
     if (this.#language !== this.#ui.texts.language) this.#list = null;
@@ -78,6 +80,7 @@ export class EmojiPicker {
   close() {
     this.#opened?.abort();
     this.#opened = null;
+    if (this.#panel.contains(this.#ui.focused)) this.#button.focus({ preventScroll: true });
     this.#panel.remove();
     this.#button.ariaExpanded = 'false';
   }
@@ -156,6 +159,13 @@ export class EmojiPicker {
     this.#results.querySelector('[tabindex="0"]')?.setAttribute('tabindex', '-1');
     button.tabIndex = 0;
     focusIn(button, this.#results);
+  }
+
+  /** The browser puts the character where the focus is after this event. @param {KeyboardEvent} e */
+  #typed(e) {
+    if (!typesCharacter(e) || this.#search.hidden) return;
+    this.#search.focus({ preventScroll: true });
+    e.stopPropagation();
   }
 
   /** @param {KeyboardEvent} e */

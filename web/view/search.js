@@ -144,7 +144,8 @@ export class SearchView {
  */
 async function findMessages(page, query) {
   const results = await page.search.messages(query);
-  await page.names.load(results.messages.flatMap((m) => [m.from, page.store.people.partner(m) || m.from]));
+  const users = results.messages.flatMap((m) => [m.from, page.store.people.partner(m) || m.from]);
+  await Promise.all([page.names.load(users), page.names.loadFormer(results.messages)]);
   return results;
 }
 

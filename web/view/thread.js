@@ -211,6 +211,7 @@ export class ThreadView {
   /** Scrolls to a message of the thread, and highlights it. @param {string} id */
   show(id) {
     this.#track();
+    this.#pass(id);
     const place = (this.#anchor.place = { key: '', id, offset: 0 });
     this.render();
     const li = this.#messages.find((one) => one.id === id)?.li;
@@ -326,7 +327,9 @@ export class ThreadView {
   #keydown(e) {
     const stops = /** @type {HTMLElement[]} */ ([...this.rows.querySelectorAll('.message, .line')]);
     const current = /** @type {HTMLElement | null} */ (this.ui.focused?.closest('.message, .line') ?? null);
-    const at = current ? stops.indexOf(current) : stops.length;
+    // Without a selection, the keyboard begins at the last message on the screen.
+    const { bottom } = this.log.getBoundingClientRect();
+    const at = current ? stops.indexOf(current) : stops.findLastIndex((li) => li.getBoundingClientRect().top < bottom) + 1;
     if (e.key === 'ArrowUp') focusIn(stops[Math.max(0, at - 1)], this.log);
     else if (e.key === 'ArrowDown' && current) focusIn(stops[Math.min(stops.length - 1, at + 1)], this.log);
     else if (e.key === 'End') {

@@ -42,7 +42,7 @@ export class FakeClient extends EventTarget {
     super();
     const methods = ['connect', 'disconnect', 'conversations', 'conversation', 'removeConversation', 'setConversation', 'blocks', 'block', 'unblock', 'users',
       'searchUsers', 'watch', 'groups', 'createGroup', 'addMembers', 'removeMembers', 'leaveGroup', 'setGroup', 'members', 'readers', 'read', 'recall', 'history',
-      'send', 'joinRoom', 'leaveRoom', 'roomInfo', 'profile', 'permission', 'markUnread'];
+      'send', 'joinRoom', 'leaveRoom', 'roomInfo', 'profile', 'permission', 'markUnread', 'formerName'];
     for (const name of methods) {
       this[name] = async (...args) => {
         this.asked.push([name, ...args]);

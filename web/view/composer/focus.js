@@ -45,7 +45,7 @@ export class ComposerFocus {
 }
 
 /** Whether a key writes something. The space bar presses buttons and scrolls. @param {KeyboardEvent} e */
-function typesCharacter(e) {
+export function typesCharacter(e) {
   const isShortcut = (e.ctrlKey || e.metaKey) && !e.getModifierState('AltGraph');
   return !isShortcut && /^(\S|Dead|Process)$/u.test(e.key);
 }

@@ -5,6 +5,7 @@
 import { fullName } from '../../format.js';
 import { arrange, h, icon, isComposing } from '../dom.js';
 import { drawer, rowDrawer } from '../draw.js';
+import { heirOf } from '../heir.js';
 import { openMenu } from '../menu.js';
 import { keyAt, ListKeys } from './keys.js';
 import { Results } from './results.js';
@@ -97,13 +98,19 @@ export class ListView {
     const rows = this.#drawRows(listed.slice(0, this.#limit).map((c) => rowValues(ui, store, c)));
     if (store.nextConversations || listed.length > this.#limit) rows.push(this.#drawMore(null));
     rows.push(...this.#results.rows(listed));
-    if (!rows.length) rows.push(this.#drawEmpty({ isSearching, canCreate: ui.has('new-chat') }));
+    if (!rows.length)
+      rows.push(this.#drawEmpty({ isSearching, isSettled: this.#results.isSettled, canCreate: ui.has('new-chat') }));
     if (isSearching && this.actions.hasMessages()) rows.push(this.#drawSearchAll(null));
 
     const hadFocus = focused !== '' && list.contains(ui.focused);
+    const earlier = hadFocus ? this.#keys.buttons.map(keyAt) : [];
     arrange(list, rows);
     this.#keys.placeTabStop();
-    if (hadFocus && !list.contains(ui.focused)) this.focus(focused);
+    if (!hadFocus || list.contains(ui.focused)) return;
+
+    const remaining = new Set(this.#keys.buttons.map(keyAt));
+    if (remaining.size) this.focus(heirOf(earlier, focused, (key) => remaining.has(key)));
+    else this.search.focus({ preventScroll: true });
   }
 
   #moreRow() {
@@ -122,10 +129,10 @@ export class ListView {
     return h('li', { class: 'hit search-all', 'data-key': 'search' }, button);
   }
 
-  /** @param {{isSearching: boolean, canCreate: boolean}} values */
-  #emptyRow({ isSearching, canCreate }) {
+  /** @param {{isSearching: boolean, isSettled: boolean, canCreate: boolean}} values */
+  #emptyRow({ isSearching, isSettled, canCreate }) {
     const { t } = this.ui;
-    if (isSearching) return h('li', { class: 'list-empty' }, h('p', {}, t('list.nothing')));
+    if (isSearching) return h('li', { class: 'list-empty' }, h('p', {}, t(isSettled ? 'list.nothing' : 'search.busy')));
 
     const title = h('p', { class: 'list-empty-title' }, t('list.empty.title'));
     const button = h(

@@ -2,6 +2,7 @@
  * The search of the list: which conversations match, and the groups, users and messages that it finds besides them.
  */
 
+import { code, isFailure } from '../../base/errors.js';
 import { distinctId, fullName } from '../../format.js';
 import { directionOf } from '../../language/direction.js';
 import { KIND, parseKey } from '../../model/conversation.js';
@@ -37,6 +38,11 @@ export class Results {
   #users = [];
   /** @type {() => HTMLLIElement[]} */
   #drawMessages = () => [];
+  /** Whether the node has yet to answer. */
+  #isBusy = false;
+  /** Why a part of the results is missing, or ''. */
+  #error = '';
+  #drawError;
   #drawResults = rowDrawer(() => drawer(this.ui, (/** @type {Result} */ result) => this.#row(result)));
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   #timer;
@@ -52,6 +58,7 @@ export class Results {
     this.store = store;
     this.actions = actions;
     this.changed = changed;
+    this.#drawError = drawer(ui, (/** @type {string} */ text) => this.#errorRow(text));
   }
 
   /** @param {string} text */
@@ -60,10 +67,35 @@ export class Results {
     this.query = text.trim();
     this.#users = [];
     this.#drawMessages = () => [];
+    this.#searchAfter(TYPING_PAUSE);
+  }
+
+  /** Whether the node has answered, so that a list without rows means that nothing matches. */
+  get isSettled() {
+    return !this.#isBusy;
+  }
+
+  /** @param {number} pause ms */
+  #searchAfter(pause) {
+    this.#isBusy = this.query !== '';
+    this.#error = '';
     clearTimeout(this.#timer);
-    if (this.query)
-      this.#timer = setTimeout(() => Promise.all([this.#findMessages(), this.#findUsers()]), TYPING_PAUSE);
+    if (this.query) this.#timer = setTimeout(() => this.#search(), pause);
     this.changed();
+  }
+
+  async #search() {
+    const timer = this.#timer;
+    await Promise.all([this.#findMessages(), this.#findUsers()]);
+    if (timer !== this.#timer) return;
+    this.#isBusy = false;
+    this.changed();
+  }
+
+  /** A refusal means that this kind of results is not offered. @param {string} query @param {unknown} e */
+  #failed(query, e) {
+    if (query === this.query && (isFailure(e) || code(e) === 'unknown')) this.#error = this.ui.explain(e);
+    return null;
   }
 
   /** Searches again if this message is among the results. @param {string} id '': any */
@@ -73,18 +105,18 @@ export class Results {
 
   async #findUsers() {
     const { query } = this;
-    const users = await this.actions.find(query).catch(() => []);
+    const users = await this.actions.find(query).catch((e) => this.#failed(query, e));
     if (query !== this.query) return;
-    this.#users = users;
+    this.#users = users ?? [];
     this.changed();
   }
 
   async #findMessages() {
     const { query } = this;
     if (!this.actions.hasMessages()) return;
-    const draw = await this.actions.messages(query).catch(() => () => []); // the dialog reports errors
+    const draw = await this.actions.messages(query).catch((e) => this.#failed(query, e));
     if (query !== this.query) return;
-    this.#drawMessages = draw;
+    this.#drawMessages = draw ?? (() => []);
     this.changed();
   }
 
@@ -123,7 +155,15 @@ export class Results {
       ...section(t('list.people'), rows.slice(groups.length)),
       ...(isIncomplete ? [h('li', { class: 'list-more hint' }, t('new.more'))] : []),
       ...section(t('search.messages'), this.#drawMessages()),
+      ...(this.#error ? [this.#drawError(this.#error)] : []),
     ];
+  }
+
+  /** @param {string} text */
+  #errorRow(text) {
+    const onclick = () => this.#searchAfter(0);
+    const retry = h('button', { type: 'button', class: 'link', onclick }, this.ui.t('retry'));
+    return h('li', { class: 'list-more', 'data-key': 'error' }, h('p', { class: 'error', role: 'alert' }, text), retry);
   }
 
   /** @param {Result} result */

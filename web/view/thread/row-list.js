@@ -5,6 +5,7 @@
 import { markAlbums } from '../../model/albums.js';
 import { around } from '../../model/rows.js';
 import { arrange } from '../dom.js';
+import { heirOf } from '../heir.js';
 import { openMenu } from '../menu.js';
 import { albumDrawer, albumValues, fitsAlbum } from './albums.js';
 import { actionsOf } from './message-menu.js';
@@ -127,11 +128,12 @@ export class RowList {
       return drawn[i].draw(rows[i]);
     });
     this.drawn = drawn.slice(...range);
-    this.#arrange();
+    this.#arrange([...earlier.values()], rows);
     return range;
   }
 
-  #arrange() {
+  /** @param {DrawnRow[]} earlier @param {Row[]} rows also those that are not drawn */
+  #arrange(earlier, rows) {
     /** The rows of each child: one, or the photos of an album. @type {Map<unknown, DrawnRow[]>} */
     const children = new Map();
     for (const one of this.drawn) {
@@ -149,9 +151,21 @@ export class RowList {
 
     // An element loses the focus when it is moved or removed.
     if (!hadFocus || focused === ui.focused) return;
-    const successor = focused?.isConnected ? /** @type {HTMLElement} */ (focused) : ui.byId('log', HTMLElement);
-    successor.focus({ preventScroll: true });
+    const successor = focused?.isConnected ? /** @type {HTMLElement} */ (focused) : neighbourOf(focused, earlier, rows);
+    (successor ?? ui.byId('log', HTMLElement)).focus({ preventScroll: true });
   }
+}
+
+/**
+ * The message next to one that is gone. A row that the user has only scrolled away from has none.
+ * @param {Element | null} focused
+ * @param {DrawnRow[]} earlier
+ * @param {Row[]} rows
+ */
+function neighbourOf(focused, earlier, rows) {
+  const gone = earlier.find(({ li }) => li.contains(focused));
+  if (!gone || rows.some(({ key }) => key === gone.row.key)) return undefined;
+  return heirOf(earlier, gone, ({ li }) => li.isConnected && li.matches('.message, .line'))?.li;
 }
 
 /** @param {Row} row */
