@@ -53,8 +53,8 @@ describe('the search of the chat page', () => {
     await page.clock.install();
 
     await page.getByRole('searchbox').fill('harbour');
+    assert.doesNotMatch(await page.locator('#list').innerText(), /No results/);
     await until(async () => {
-      assert.doesNotMatch(await page.locator('#list').innerText(), /No results/);
       await page.clock.fastForward(10_000);
       return page.locator('#list').getByRole('alert').isVisible();
     }, 'the list reports the failure');
