@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';
-import { act, connect, inspect, useChatPage } from './support/chat-page.js';
+import { act, connect, inspect, publish, say, useChatPage } from './support/chat-page.js';
 import { it } from './support/it.js';
 import { Person, PHONE } from './support/person.js';
 import { drawn } from './support/picture.js';
@@ -20,8 +20,24 @@ function hasAlbum({ page }, expected) {
   return until(async () => String(await rows()) === String(expected), `an album with rows of ${expected}`);
 }
 
+/** Runs an action on one photo of an album. */
+async function actOnPhoto(photo, name) {
+  await act(photo, 'Only this one…');
+  await photo.page().getByRole('menuitem', { name, exact: true }).click();
+}
+
+/** Chooses Cal in the dialog that forwards, and returns the next `count` messages that he gets. */
+async function forwardToCal({ page }, cal, count) {
+  const copies = () => cal.log.filter(([name, m]) => name === 'message' && !m.mine).map(([, m]) => m);
+  const before = copies().length;
+  await page.getByRole('dialog').getByText('Cal', { exact: true }).click();
+  await page.getByRole('dialog').getByRole('button', { name: /^Send/ }).click();
+  await until(() => copies().length === before + count, `${count} copies`);
+  return copies().slice(before);
+}
+
 describe('an album', () => {
-  it('forms for both users, and each of its photos stays an ordinary message', async (t) => {
+  it('forms for both users, acts as one message, and lets the user reach each of its photos', async (t) => {
     const [ava, ben, cal] = [await Person.login('Ava'), await Person.login('Ben', PHONE), await connect(t, 'cal')];
     const photo = ({ page }, n) => page.locator('.album .message').nth(n);
     await ava.begin('ben');
@@ -36,7 +52,7 @@ describe('an album', () => {
     assert.equal(await ben.page.locator('.album-caption').textContent(), 'At the lake');
 
     await act(photo(ben, 3), '👍');
-    await photo(ava, 3).locator('.reaction').waitFor();
+    await ava.page.locator('.bubble-album > .reactions .reaction').waitFor();
     assert.equal(await ava.page.locator('.reaction').count(), 1);
     await inspect(ava, 'five-photos-desk');
     await inspect(ben, 'five-photos-phone');
@@ -50,7 +66,7 @@ describe('an album', () => {
     await ava.page.getByRole('menuitem', { name: 'Reply' }).waitFor();
     await ava.page.keyboard.press('Escape');
 
-    await act(photo(ben, 1), 'Reply');
+    await actOnPhoto(photo(ben, 1), 'Reply');
     await ben.page.locator('#subject img').waitFor();
     await inspect(ben, 'reply-to-photo');
     await ben.say('This one');
@@ -66,26 +82,58 @@ describe('an album', () => {
     await cal.send({ kind: 1, target: 'ava', type: 'RC:TxtMsg', content: { content: 'Send me one' } });
     await ava.item('Cal').waitFor();
     await act(photo(ava, 2), 'Forward');
-    await ava.page.getByRole('dialog').getByText('Cal', { exact: true }).click();
-    await ava.page
-      .getByRole('dialog')
-      .getByRole('button', { name: /^(Forward|Send)/ })
-      .click();
-    const [, copy] = await until(() => cal.log.find(([name, m]) => name === 'message' && m.from === 'ava'), 'the copy');
+    const copies = await forwardToCal(ava, cal, 5);
+    assert.deepEqual(
+      copies.map(({ content }) => content.caption),
+      ['At the lake', ...Array(4).fill(undefined)],
+    );
+    await actOnPhoto(photo(ava, 2), 'Forward');
+    const [copy] = await forwardToCal(ava, cal, 1);
     assert.deepEqual([copy.type, Object.keys(copy.content).sort()], ['RC:ImgMsg', ['content', 'imageUri']]);
 
     await photo(ben, 4).locator('.photo').tap();
     await ben.page.locator('.viewer-stage img').waitFor();
-    await act(photo(ava, 4), 'Recall');
+    assert.equal(await ben.page.locator('.viewer-caption').textContent(), 'At the lake');
+    await actOnPhoto(photo(ava, 4), 'Recall');
     await ben.page.locator('.viewer-stage').getByText('This file is no longer available.').waitFor();
     await ben.page.keyboard.press('Escape');
     await hasAlbum(ben, [2, 2]);
     await ben.page.locator('.album-caption').dispatchEvent('contextmenu', { clientX: 150, clientY: 300 });
     await ben.page.getByRole('menuitem', { name: 'Delete for me' }).tap();
     await ben.page.getByRole('dialog').getByRole('button', { name: 'Delete' }).tap();
-    await hasAlbum(ben, [1, 2]);
-    assert.equal(await ben.page.locator('.album-caption').count(), 0, 'the caption belongs to the first photo');
+    await ben.page.locator('.photo').first().waitFor({ state: 'detached' });
     await hasAlbum(ava, [2, 2]);
+    await act(photo(ava, 1), 'Recall');
+    await ava.page.locator('.photo').first().waitFor({ state: 'detached' });
     for (const one of [ava, ben]) await one.leave();
+  });
+});
+
+/** A JPEG in base64. */
+const thumbnail = (page, width, height) =>
+  page.evaluate((size) => Object.assign(document.createElement('canvas'), size).toDataURL('image/jpeg').split(',')[1], {
+    width,
+    height,
+  });
+
+describe('a thumbnail', () => {
+  it('gives a photo or a video its shape, but not its size', async () => {
+    const dee = await Person.login('Dee');
+    await Person.server.token('eli', 'Eli');
+    const link = `${Person.server.origin}/nothing`;
+    for (const [type, width, height] of [
+      ['RC:ImgMsg', 320, 240],
+      ['RC:ImgMsg', 100, 75],
+      ['RC:SightMsg', 64, 48],
+      ['RC:ImgMsg', 50, 100],
+    ]) {
+      const content = await thumbnail(dee.page, width, height);
+      await publish('eli', 'dee', type, { content, imageUri: link, sightUrl: link, duration: 1 });
+      await say('eli', 'dee', 'No album');
+    }
+    await dee.open('Eli');
+    const sizes = () =>
+      dee.page.locator('.photo img').evaluateAll((all) => all.map((img) => `${img.width}x${img.height}`));
+    await until(async () => String(await sizes()) === '320x240,320x240,320x240,170x340', 'the sizes');
   });
 });

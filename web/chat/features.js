@@ -10,12 +10,13 @@ import { followRooms } from './rooms.js';
 import { unsent } from './unsent.js';
 
 /** @typedef {import('../model/types.js').Message} Message */
+/** @typedef {import('../model/types.js').Item} Item */
 
 /**
  * The menus, each with what it is about.
  *
  * @typedef {object} Menus
- * @property {import('../model/types.js').Item} message one that the server has stored
+ * @property {Item[]} message one that the server has stored, or the photos of an album
  * @property {import('../model/types.js').Conversation} conversation
  * @property {string} person on a card, or in the menu of a chat with that user
  * @property {import('../view/moderation.js').Offender} member in a list of the people of a conversation
@@ -33,6 +34,9 @@ import { unsent } from './unsent.js';
  * @property {{[Menu in keyof Menus]?: (subject: Menus[Menu]) => import('../view/menu.js').Action[]}} [menuEntries]
  * @property {Record<string, import('../view/thread/types.js').Body>} [classes] draws the bodies of its messages, by the
  *   `as` of their rows in model/classes.js
+ * @property {(items: Item[]) => import('../view/thread/types.js').Check | undefined} [check] the check mark of a
+ *   message or an album
+ * @property {() => {close(): unknown} | undefined} [layer] what a back button closes before the conversation
  * @property {(m: Message) => boolean} [announces] whether it tells the user of a new message, instead of the chat
  * @property {(m: import('../../sdk/js/host/types.js').Message) => void} [notice] the host has found a message that
  *   cannot wait
@@ -67,6 +71,11 @@ export class Features {
    */
   menuEntries(menu, subject) {
     return this.all.flatMap((feature) => feature.menuEntries?.[menu]?.(subject) ?? []);
+  }
+
+  /** @param {Item[]} items */
+  check(items) {
+    return this.all.find((feature) => feature.check)?.check?.(items);
   }
 
   /** @param {import('../../sdk/js/host/types.js').Message} message */

@@ -3,19 +3,20 @@
  * it.
  */
 
+import { askAndForward, askAndRemove, canForward, changeAll } from './batch.js';
 import { beginEdit } from './edits.js';
-import { forward } from './forward.js';
+import { markAlbums } from '../model/albums.js';
 import { isHidden } from '../model/blocked.js';
-import { describe } from '../model/content.js';
 import { keyOf } from '../model/conversation.js';
 import { canWrite } from '../model/permission.js';
 import { audienceOf, referenceTo } from '../model/replies.js';
+import { rowsOf } from '../model/rows.js';
 import { parts } from '../parts.js';
 import { sameEmoji } from '../../sdk/js/host/values.js';
-import { confirm } from '../view/dialogs.js';
 import { pictureSource } from '../view/media.js';
 import { player } from '../view/media/player.js';
 import { previewIn } from '../view/preview.js';
+import { fitsAlbum } from '../view/thread/albums.js';
 
 /** @typedef {import('../model/types.js').Item} Item */
 /**
@@ -65,16 +66,17 @@ export function messageActions(page) {
     canChange: (item) => store.rights.mayChange(item, store.now()),
     classes: Object.assign({}, ...page.features.all.map((feature) => feature.classes)),
     rights: () => store.rights,
-    moderation: (item) => page.features.menuEntries('message', item),
+    moderation: (items) => page.features.menuEntries('message', items),
+    check: (items) => page.features.check(items),
     isInGroup: (item) => store.people.showsMembers(item),
-    canForward: () => !page.store.only && ui.has('forward'),
+    canForward: () => canForward(page),
     hasCards: () => page.contacts.isOffered,
     card: (item) => actions.card(item.from, keyOf(item.kind, item.target)),
     befriend: (item) => actions.befriend(item.target),
     pinning,
     pin: (item) => page.contacts.loaded?.pin(item, pinning(item) === 'pin'),
     reactors: (item) => actions.reactors(item),
-    recall: (item) => unconfirmed.change({ change: 'recall', message: item }),
+    recall: (items) => changeAll(page, 'recall', items),
     waiting: (item) => unconfirmed.changeOf(item),
     retry: (item) => uploads.retry(item),
     drop: (item) => uploads.drop(item),
@@ -86,19 +88,8 @@ export function messageActions(page) {
     reply,
     edit: (item) => beginEdit(page, item),
     react,
-    async remove(item) {
-      if (!(await confirm(ui, t('message.delete.confirm'), t('message.delete')))) return;
-      unconfirmed.change({ change: 'remove', message: item });
-    },
-    forward: (item) =>
-      actions.withDialogs(({ forwardTo }) =>
-        forwardTo(
-          ui,
-          actions.receivers,
-          { text: previewOf(item), isDirected: Boolean(item.to_users?.length) },
-          (keys) => void forward(page, item, keys),
-        ),
-      ),
+    remove: (items) => askAndRemove(page, items),
+    forward: (items) => askAndForward(page, items),
     jump: (id) => page.navigation.show(id, t('quote.gone')),
     view: (item) => openViewer(page, item),
   };
@@ -111,12 +102,17 @@ export function messageActions(page) {
  */
 function openViewer(page, chosen) {
   const { ui, store } = page;
-  const viewable = store.thread(keyOf(chosen.kind, chosen.target)).items.flatMap((item) => {
-    const what = describe(item);
+  const rows = rowsOf(store.thread(keyOf(chosen.kind, chosen.target)), undefined, (item) =>
+    isHidden(item, store.people),
+  );
+  markAlbums(rows, (row) => fitsAlbum(ui, row));
+  const viewable = rows.flatMap((row) => {
+    if (row.as !== 'bubble') return [];
+    const { item, what } = row;
     const hasMedia =
       (what.as === 'image' && (what.url || pictureSource(what.data))) || (what.as === 'video' && what.url);
-    if (!hasMedia || isHidden(item, store.people) || ui.links.isGone(what.url)) return [];
-    return [{ item, what }];
+    if (!hasMedia || ui.links.isGone(what.url)) return [];
+    return [{ item, what: { ...what, caption: (row.album?.[0] ?? row).what.caption } }];
   });
   const index = viewable.findIndex(({ item }) => (item.id ? item.id === chosen.id : item === chosen));
 

@@ -27,11 +27,11 @@ function entry(page, key, icon, open) {
 /** Mute and Ban, if the user may impose them. @param {Needs} page @param {Offender} offender @returns {Action[]} */
 function penaltyEntries(page, offender) {
   const { rights, people } = page.store;
-  const { place, user, item } = offender;
+  const { place, user, items } = offender;
   const group = people.group(keyOf(place.kind, place.target))?.hosted;
   if (user === people.me.id || !rights.moderates(place, group, user)) return [];
 
-  const prefix = item ? 'moderate' : 'moderate.person';
+  const prefix = items ? 'moderate' : 'moderate.person';
   return [
     entry(page, `${prefix}.mute`, 'silent', (dialogs) => dialogs.penalise(page, offender, 'mute')),
     entry(page, `${prefix}.ban`, 'block', (dialogs) => dialogs.penalise(page, offender, 'ban')),
@@ -39,31 +39,32 @@ function penaltyEntries(page, offender) {
 }
 
 /**
- * For the menu of a message that the server has stored.
+ * For the menu of a message that the server has stored, or of an album.
  * @param {Needs} page
- * @param {import('../model/types.js').Item} item
+ * @param {import('../model/types.js').Item[]} items
  * @returns {Action[]}
  */
-function messageEntries(page, item) {
+function messageEntries(page, items) {
+  const [item] = items;
   const { rights, people } = page.store;
   const group = people.group(keyOf(item.kind, item.target))?.hosted;
   const isFromServer = item.kind === KIND.system || (item.origin === 'server' && isNotice(item));
   if (isFromServer) return [];
 
-  const penalties = penaltyEntries(page, { place: item, user: item.from, item });
+  const penalties = penaltyEntries(page, { place: item, user: item.from, items });
   if (item.recalled) return penalties;
 
   /** @type {Action} */
   const unblock = { label: page.ui.t('thread.unblock'), icon: 'eye', run: () => page.actions.block(item.from, false) };
   const hasReactions = Boolean(item.reactions?.length) && rights.moderates(item, group);
-  const deletion = entry(page, 'moderate.delete', 'trash', (dialogs) => dialogs.remove(page, item));
+  const deletion = entry(page, 'moderate.delete', 'trash', (dialogs) => dialogs.remove(page, items));
   const entries = [
     people.hidesSender(item) && rights.mayBlock && unblock,
-    !item.mine && rights.mayReport && entry(page, 'report', 'flag', (dialogs) => dialogs.report(page, item)),
+    !item.mine && rights.mayReport && entry(page, 'report', 'flag', (dialogs) => dialogs.report(page, items)),
     hasReactions && entry(page, 'moderate.reactions', 'smile', (dialogs) => dialogs.removeReactions(page, item)),
     ...penalties,
     // A user who may penalise the sender may also delete the message, unless it is `locked`.
-    penalties.length > 0 && !item.locked && { ...deletion, danger: true },
+    penalties.length > 0 && !items.some(({ locked }) => locked) && { ...deletion, danger: true },
   ];
   return entries.filter((action) => action !== false);
 }
@@ -98,7 +99,7 @@ function conversationEntries(page, c) {
 /** @param {Needs} page @returns {import('./features.js').Feature} */
 export const moderation = (page) => ({
   menuEntries: {
-    message: (item) => messageEntries(page, item),
+    message: (items) => messageEntries(page, items),
     conversation: (c) => conversationEntries(page, c),
     person: (user) => personEntries(page, user),
     member: (offender) => penaltyEntries(page, offender),

@@ -34,6 +34,9 @@ export function markAlbums(rows, hasThumbnail) {
   }
 }
 
+/** The messages that look like one with a row: all photos of its album, or only its own. @param {Bubble} row */
+export const itemsOf = (row) => (row.album ?? [row]).map(({ item }) => item);
+
 /**
  * An album shows the caption, quote, author and audience of its first photo. So a further photo has no caption or
  * quote, and the same author and audience.

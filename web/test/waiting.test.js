@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { forward } from '../chat/forward.js';
+import { forward } from '../chat/batch.js';
 import { messaging } from '../service/messaging.js';
 import { annsStore, error, FakeClient, message, settle, ui } from './support/client.js';
 
@@ -44,7 +44,7 @@ test('the notice of a forwarded message waits for all chats, and names those tha
   const notices = [];
   const page = { store, chat, ui: { ...ui, toast: (text) => notices.push(text), explain: ({ code }) => code } };
 
-  const first = forward(page, message(1), ['1:cy', '1:di', '1:ed']);
+  const first = forward(page, [message(1)], ['1:cy', '1:di', '1:ed']);
   results.cy.accept();
   results.di.reject(error('blocked'));
   await settle();
@@ -53,7 +53,7 @@ test('the notice of a forwarded message waits for all chats, and names those tha
   await first;
   assert.equal(notices.at(-1), 'Not forwarded to di and ed. blocked');
 
-  const second = forward(page, message(1), ['1:cy']);
+  const second = forward(page, [message(1)], ['1:cy']);
   results.cy.accept();
   await second;
   assert.equal(notices.at(-1), 'Forwarded');

@@ -21,7 +21,7 @@ import { reactionLabel } from './thread/reactions.js';
  * @typedef {object} Offender
  * @property {import('../model/rights.js').Place} place
  * @property {string} user
- * @property {Item} [item] the message, if the moderator has chosen the user by one
+ * @property {Item[]} [items] the message or the album, if the moderator has chosen the user by one
  * @property {() => void} [banned] is called after a ban
  */
 
@@ -68,6 +68,20 @@ function quoteOf(page, item) {
   );
 }
 
+/**
+ * Makes a request for each photo of an album. After a failure, the next call continues with the photo that has failed.
+ * @param {Item[]} items
+ */
+function inTurn(items) {
+  const rest = [...items];
+  return async (/** @type {(item: Item) => Promise<unknown>} */ request) => {
+    while (rest.length > 0) {
+      await request(rest[0]);
+      rest.shift();
+    }
+  };
+}
+
 /** A switch that is off. @param {string} label */
 function option(label) {
   const input = h('input', { type: 'checkbox', role: 'switch' });
@@ -111,15 +125,17 @@ function reportDialog({ ui, chat, store }, { texts, user, name, quote, reasons, 
   });
 }
 
-/** @param {Needs} page @param {Item} item */
-export function report(page, item) {
+/** @param {Needs} page @param {Item[]} items */
+export function report(page, items) {
+  const [item] = items;
+  const forEach = inTurn(items);
   reportDialog(page, {
     texts: 'report',
     user: item.from,
     name: senderOf(page, item),
     quote: quoteOf(page, item),
     reasons: REASONS,
-    send: (reason) => page.sdk.report(item, { reason }),
+    send: (reason) => forEach((one) => page.sdk.report(one, { reason })),
   });
 }
 
@@ -134,19 +150,21 @@ export function reportUser(page, user) {
   });
 }
 
-/** Deletes a message for everybody. @param {Needs} page @param {Item} item */
-export async function remove(page, item) {
+/** Deletes a message or an album for everybody. @param {Needs} page @param {Item[]} items */
+export async function remove(page, items) {
+  const [item] = items;
   const { ui, sdk } = page;
   if (await confirm(ui, ui.t('moderate.delete.confirm', { name: senderOf(page, item) }), ui.t('moderate.delete')))
-    await sdk.moderation.delete(item).catch((e) => ui.toast(explain(ui, e, REASONS)));
+    await inTurn(items)((one) => sdk.moderation.delete(one)).catch((e) => ui.toast(explain(ui, e, REASONS)));
 }
 
 /** Mutes or bans a user. @param {Needs} page @param {Offender} offender @param {'mute' | 'ban'} penalty */
-export function penalise(page, { place, user, item, banned }, penalty) {
+export function penalise(page, { place, user, items = [], banned }, penalty) {
   const { ui, sdk, store, rooms } = page;
   const { t } = ui;
   const name = store.people.name(user, keyOf(place.kind, place.target));
-  const message = item?.recalled ? undefined : item;
+  const message = items.find(({ recalled }) => !recalled);
+  const forEach = inTurn(items);
   /** @type {[string, string][]} */
   const durations = DURATIONS.map((seconds) => [String(seconds), spanText(ui, seconds)]);
   const duration = select(durations[0][0], [...durations, ['', t('penalty.endless')]]);
@@ -159,7 +177,7 @@ export function penalise(page, { place, user, item, banned }, penalty) {
       message && quoteOf(page, message),
       field(t('penalty.duration'), duration),
       h('p', { class: 'hint' }, t(`${penalty}.hint`)),
-      message && !message.locked && deletion.element,
+      message && !items.some(({ locked }) => locked) && deletion.element,
       penalty === 'ban' && purge.element,
     ],
     button: t(`${penalty}.send`),
@@ -169,7 +187,7 @@ export function penalise(page, { place, user, item, banned }, penalty) {
       const purged = purge.input.checked
         ? await sdk.moderation.ban(place, user, seconds, { deleteMessages: true })
         : await sdk.moderation[penalty](place, user, seconds);
-      if (message && deletion.input.checked) await sdk.moderation.delete(message);
+      if (message && deletion.input.checked) await forEach((one) => sdk.moderation.delete(one));
       ui.toast(
         purge.input.checked ? t('ban.purged', { name, n: purged?.deleted ?? 0 }) : t(`${penalty}.done`, { name }),
       );

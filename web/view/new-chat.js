@@ -107,15 +107,15 @@ export function myGroups(ui, source, open) {
 /**
  * @param {Ui} ui
  * @param {PeopleSource} source of conversations
- * @param {{text: string, isDirected: boolean}} message its preview, and whether it is only for some members
+ * @param {{text: string, warning: string}} about a preview of the messages, and what the user has to know first
  * @param {(keys: string[]) => void} send
  */
-export function forwardTo(ui, source, { text, isDirected }, send) {
+export function forwardTo(ui, source, { text, warning }, send) {
   const { t } = ui;
   choosePeople(ui, {
     source,
     title: t('forward.title'),
-    before: [h('p', { class: 'quote' }, text), isDirected && h('p', { class: 'audience-warning', role: 'alert' }, t('forward.directed'))],
+    before: [h('p', { class: 'quote' }, text), warning && h('p', { class: 'audience-warning', role: 'alert' }, warning)],
     button: (n) => (n ? t('forward.send.n', { n }) : t('compose.send')),
     done: async (chats) => send(chats.map((chat) => chat.id)),
   });

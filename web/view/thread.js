@@ -102,7 +102,8 @@ export class ThreadView {
     this.log.addEventListener('wheel', (e) => e.deltaY < 0 && !e.ctrlKey && this.isFollowing && this.log.scrollTop > 0 && this.#anchor.hold(), { passive: true });
     this.rows.addEventListener('load', ({ target }) => {
       if (!(target instanceof HTMLImageElement)) return;
-      if (!target.srcset) target.classList.toggle('tall', isVeryTall(target.naturalWidth, target.naturalHeight));
+      // A file keeps the shape of the thumbnail that it replaces.
+      if (!target.style.aspectRatio) target.classList.toggle('tall', isVeryTall(target.naturalWidth, target.naturalHeight));
       if (!this.#awaitsPictures) this.#resized();
     }, true);
     // Other targets are nodes of the application.
@@ -121,6 +122,11 @@ export class ThreadView {
   /** Whether the view follows the newest message. */
   get isFollowing() {
     return !this.#anchor.place;
+  }
+
+  /** The rows in the page, in their order. @returns {readonly {row: Row, li: HTMLElement}[]} */
+  get drawnRows() {
+    return this.#list.drawn;
   }
 
   /** The id of the message at which the view stays otherwise. */

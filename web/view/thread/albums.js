@@ -1,13 +1,16 @@
 /**
- * Draws the bubble around the photos of an album. Each photo stays a row of its own, with its menu and its reactions.
+ * Draws the bubble around the photos of an album. Each photo stays a row of its own.
  */
 
+import { itemsOf } from '../../model/albums.js';
 import { arrange, h } from '../dom.js';
 import { drawer } from '../draw.js';
 import { formatted } from '../formatted.js';
 import { pressed } from '../menu.js';
 import { drawHead } from './bubble-head.js';
 import { surroundValues } from './bubble.js';
+import { checkDrawer } from './check.js';
+import { reactionsDrawer, reactionValues } from './reactions.js';
 import { partOf, senderFace, senderName, senderValues } from './sender.js';
 
 /**
@@ -27,6 +30,8 @@ export function albumValues(album, scene) {
   const [first] = album;
   return {
     frame: { sender: senderValues(first.item, scene), ...surroundValues(first, scene) },
+    reactions: reactionValues(first.item, scene),
+    check: scene.actions.check(itemsOf(first)),
     isFirst: first.first,
     isLast: album[album.length - 1].last,
   };
@@ -47,22 +52,26 @@ function drawAlbum({ sender, head, caption, fold }, context) {
   );
   if (caption) {
     const words = bubble.appendChild(h('div', { class: 'album-caption' }, formatted(caption)));
-    pressed(words, context.openMenu);
+    pressed(words, context.openAlbumMenu);
     context.fold(words, fold);
   }
 
   const props = { class: `album ${sender.isMe ? 'mine' : 'theirs'}`, part: partOf('message', sender) };
-  return { li: h('li', props, senderFace(ui, sender), bubble), list };
+  const li = h('li', { ...props, tabindex: -1 }, senderFace(ui, sender), bubble);
+  const end = bubble.appendChild(h('div'));
+  return { li, list, updateReactions: reactionsDrawer(end, context), updateCheck: checkDrawer(ui, li) };
 }
 
 /**
- * @param {RowContext} context of the first photo, to which the caption belongs
+ * @param {RowContext} context of the first photo, whose message has the caption and the reactions
  * @returns {(values: Values, photos: Element[]) => HTMLElement}
  */
 export function albumDrawer(context) {
   const frameOf = drawer(context.ui, (/** @type {Values['frame']} */ frame) => drawAlbum(frame, context));
-  return ({ frame, isFirst, isLast }, photos) => {
-    const { li, list } = frameOf(frame);
+  return ({ frame, reactions, check, isFirst, isLast }, photos) => {
+    const { li, list, updateReactions, updateCheck } = frameOf(frame);
+    updateReactions(reactions);
+    updateCheck(check);
     li.classList.toggle('first', isFirst);
     li.classList.toggle('last', isLast);
     arrange(list, photos);

@@ -13,6 +13,7 @@ import { pressed } from '../menu.js';
 import { progressIcon } from '../progress.js';
 import { bodyValues, drawBody, unsupported } from './bodies.js';
 import { drawHead, headValues } from './bubble-head.js';
+import { checkDrawer } from './check.js';
 import { foldOf } from './folds.js';
 import { hasActions, menuButton } from './message-menu.js';
 import { noteDrawer, noteValues } from './note.js';
@@ -56,7 +57,9 @@ export function bubbleValues(row, scene) {
       classes,
       body: live,
       meta: metaValues(row),
-      reactions: reactionValues(item, scene),
+      // Reactions to the first photo are those to its album.
+      reactions: row.album?.[0] === row ? null : reactionValues(item, scene),
+      check: row.album ? undefined : scene.actions.check([item]),
       note: noteValues(row, scene),
       upload: item.upload,
     },
@@ -133,6 +136,7 @@ export function drawBubble(frame, context) {
   });
   const updateMeta = drawer(ui, (/** @type {Values['live']['meta']} */ values) => fill(meta, drawMeta(ui, values)));
   const updateReactions = reactionsDrawer(note, context);
+  const updateCheck = checkDrawer(ui, li);
   const updateNote = noteDrawer(note, context);
 
   /** @param {Values['live']} live */
@@ -141,6 +145,7 @@ export function drawBubble(frame, context) {
     updateBody(live.body);
     updateMeta(live.meta);
     updateReactions(live.reactions);
+    updateCheck(live.check);
     updateNote(live.note, live.upload);
   }
 

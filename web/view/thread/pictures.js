@@ -41,6 +41,14 @@ function remotePicture({ t, links }, url, show) {
 /** @param {string} url '': it is no link @param {import('../dom.js').Simple[]} inner */
 const cardAround = (url, inner) => (url ? outLink(url, { class: 'card' }, inner) : h('div', { class: 'card' }, inner));
 
+/**
+ * The attributes of a thumbnail. The more detail a photo has, the fewer pixels fit into its message. So the browser is
+ * told to take each of them for 20 px. The limits of the style sheet then decide the size, from the first frame on.
+ *
+ * @param {string} src
+ */
+const thumbnailSource = (src) => ({ src, srcset: `${src} 1w`, sizes: '20px' });
+
 /** @param {Shown<'image'>} what @param {RowContext} context */
 export function image({ data, url }, { ui, actions, item }) {
   const { t, links } = ui;
@@ -50,7 +58,7 @@ export function image({ data, url }, { ui, actions, item }) {
 
   function photo() {
     const img = h('img', {
-      src: thumbnail || links.fileUrl(url),
+      ...(thumbnail ? thumbnailSource(thumbnail) : { src: links.fileUrl(url) }),
       alt: t('image.alt'),
       loading: !thumbnail && 'lazy',
       decoding: 'async',
@@ -86,7 +94,7 @@ export function video({ data, url, seconds, name }, { ui: { t }, actions, item }
   }
 
   const inner = [
-    h('img', { src: still, alt: t('video.open') }),
+    h('img', { ...thumbnailSource(still), alt: t('video.open') }),
     h('span', { class: 'photo-play' }, icon('play')),
     h('span', { class: 'photo-time' }, t.number(duration(seconds))),
   ];

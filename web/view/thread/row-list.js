@@ -8,11 +8,12 @@ import { arrange } from '../dom.js';
 import { heirOf } from '../heir.js';
 import { openMenu } from '../menu.js';
 import { albumDrawer, albumValues, fitsAlbum } from './albums.js';
-import { actionsOf } from './message-menu.js';
+import { actionsOf, alone } from './message-menu.js';
 import { rowValues, threadRowDrawer } from './row.js';
 
 /**
  * @typedef {import('../../model/rows.js').Row} Row
+ * @typedef {import('../menu.js').Action} Action
  * @typedef {import('./types.js').Scene} Scene
  * @typedef {import('./folds.js').Folds} Folds
  */
@@ -42,6 +43,7 @@ class DrawnRow {
       key,
       item,
       openMenu: (anchor) => this.openMenu(anchor),
+      openAlbumMenu: (anchor) => this.#showMenu(anchor, this.actions, this.li.closest('.album')),
       reveal: () => scene.people.reveal(item().id),
       fold: (element, fold) => folds.add(element, key, fold),
     };
@@ -59,8 +61,24 @@ class DrawnRow {
 
   /** @param {Element | {x: number, y: number}} anchor */
   openMenu(anchor) {
+    const album = this.li.closest('.album');
+    if (!album) return this.#showMenu(anchor, this.actions, this.li);
+
+    const { ui, actions } = this.#scene;
+    const ofPhoto = () => actionsOf(ui, alone(this.row), actions);
+    /** @type {Action} */
+    const single = {
+      label: ui.t('message.single'),
+      icon: 'image',
+      run: () => this.#showMenu(anchor, ofPhoto(), this.li),
+    };
+    this.#showMenu(anchor, ofPhoto().length ? [...this.actions, single] : [], album);
+  }
+
+  /** @param {Element | {x: number, y: number}} anchor @param {Action[]} actions @param {Element | null} subject */
+  #showMenu(anchor, actions, subject) {
     const { ui } = this.#scene;
-    openMenu(ui, anchor, this.actions, ui.t('message.actions'), this.li);
+    openMenu(ui, anchor, actions, ui.t('message.actions'), subject ?? undefined);
   }
 
   /** @param {Row} row @returns {number} the number of its elements */

@@ -27,6 +27,7 @@
  * @property {string} key of the row
  * @property {() => Item} item the message as it is now, for listeners
  * @property {(anchor: Element | {x: number, y: number}) => void} openMenu
+ * @property {(anchor: Element | {x: number, y: number}) => void} openAlbumMenu has no entry for this photo alone
  * @property {() => void} reveal shows a hidden message
  * @property {(element: Element, fold: import('./folds.js').Fold) => void} fold limits the height of an element
  */
@@ -43,6 +44,8 @@
  * @property {(live: any) => void} [update] gets the first `live` values, and each change of them
  */
 
+/** @typedef {{state: 'on' | 'off' | 'mixed', label: string}} Check `mixed`: only some photos of an album are selected */
+
 /**
  * @typedef {object} MessageActions
  * @property {Record<string, Body>} [classes] the bodies that features add, by their `as`
@@ -51,13 +54,14 @@
  * @property {() => boolean} canWrite whether the user can write in the open conversation
  * @property {() => import('../../model/rights.js').Rights} rights
  * @property {(item: Item) => boolean} canChange whether the user can still edit or recall an own message
- * @property {(item: Item) => import('../menu.js').Action[]} moderation reporting, and what moderators can do
+ * @property {(items: Item[]) => import('../menu.js').Action[]} moderation what the features add to the menu
+ * @property {(items: Item[]) => Check | undefined} check the check mark of a message or an album, if it has one
  * @property {(item: Item) => void} reply
- * @property {(item: Item) => void} forward
+ * @property {(items: Item[]) => void} forward
  * @property {(item: Item) => void} edit
  * @property {(item: Item, emoji: string) => void} react adds or removes a reaction
- * @property {(item: Item) => void} remove deletes a message for this user
- * @property {(item: Item) => void} recall
+ * @property {(items: Item[]) => void} remove deletes messages for this user
+ * @property {(items: Item[]) => void} recall
  * @property {(item: Item) => string | undefined} waiting the user's change that the node has not confirmed yet
  * @property {(item: Item) => void} retry
  * @property {(item: Item) => void} drop deletes a message that was not sent
