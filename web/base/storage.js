@@ -21,15 +21,24 @@ export class SafeStorage {
     }
   }
 
-  /** @param {string} key @param {string} value */
-  setItem(key, value) {
+  /**
+   * @param {string} key
+   * @param {string} value
+   * @param {{keepsOld?: boolean}} [options] `keepsOld`: for the next page, an outdated value is better than none
+   */
+  setItem(key, value, { keepsOld = false } = {}) {
     try {
       this.#open().setItem(key, value);
       this.#memory.delete(key);
     } catch {
-      this.removeItem(key); // the next page must not find an outdated value
+      if (!keepsOld) this.removeItem(key);
       this.#memory.set(key, value);
     }
+  }
+
+  /** Whether a value ends with this page. @param {string} key */
+  isInMemory(key) {
+    return this.#memory.has(key);
   }
 
   /** @param {string} key */

@@ -71,7 +71,7 @@ export function conversationPane(needs) {
     drawHeader();
     drawRestriction();
     const c = store.conversations.get(store.open);
-    if (composer.form.hidden) composer.discardRecording();
+    if (composer.form.hidden) composer.interruptRecording();
     composer.open(c?.key ?? '', c ? store.people.peer(c).name : '', c?.draft ?? '');
     slowMode.draw();
     thread.render();
@@ -91,7 +91,7 @@ function composerOf(needs, thread, slowMode) {
       files.forEach((file, i) => uploads.send(key, file, i === 0 ? fields : {}, options));
     },
     record(key, recording, fields, options) {
-      thread.follow();
+      if (key === store.open) thread.follow();
       uploads.sendRecording(key, recording, fields, options);
     },
     typing: (what) => chat.typing.send(what),

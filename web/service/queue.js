@@ -8,6 +8,8 @@
  *
  * Invariants:
  * - The entries that a chat adds to one *lane* share a lock, so one chat adopts them all, in their order.
+ * - A lane whose entries have all failed waits for the user. A chat looks for it when it starts, or when the user turns
+ *   to it. Otherwise, a tab in the background would take it from a tab that reloads.
  * - A lock outlasts its entries, because another tab learns of their removal only after a delay.
  */
 
@@ -20,10 +22,9 @@ import { ENTRY, entriesIn, HAS_FILES, listIn, openFiles, RECALLS, UPLOADS } from
  * @property {string} id
  * @property {string} [owner] as in `Keeping`
  * @property {string} user
- * @property {string} lane the key of a conversation, or `CHANGES`
+ * @property {string} lane for messages, the key of their conversation
  * @property {string} lock
- * @property {number} order
- * @property {boolean} [isFromTab] release 0.6 has stored it in a tab, so a duplicate of that tab can have it, too
+ * @property {number} order when it was added or tried again, ms
  *
  * @typedef {Place & Record<string, any>} Entry
  *
@@ -31,9 +32,6 @@ import { ENTRY, entriesIn, HAS_FILES, listIn, openFiles, RECALLS, UPLOADS } from
  * @property {(entry: any) => boolean} wants whether this chat can work on an entry now
  * @property {(entry: any, blob?: Blob) => unknown} adopt the next entry waits for its result
  */
-
-/** The lane of edits, reactions, recalls and deletions. */
-export const CHANGES = 'changes';
 
 /** Larger files are not copied, bytes. */
 const MAX_SIZE = 20_000_000;
@@ -49,10 +47,14 @@ export class Queue {
   #keeping;
   #store;
   #storage;
-  #locks = new Locks(local, webLocks());
+  #locks;
+  /** Without Web Locks, another chat can take a lock from this one. */
+  #canLoseLocks;
   #files;
-  /** The locks of this chat, by name. @type {Map<string, Promise<(() => void) | null>>} */
+  /** The locks of this chat, by name. @type {Map<string, ReturnType<Locks['acquire']>>} */
   #held = new Map();
+  /** Those that it has got, by name. @type {Map<string, {isHeld: () => boolean} | null>} */
+  #granted = new Map();
   /** By lane, the lock for new entries. @type {Map<string, string>} */
   #lanes = new Map();
   /** The entries on which this chat works, by id. @type {Map<string, Place>} */
@@ -60,6 +62,8 @@ export class Queue {
   /** @type {Worker[]} */
   #workers = [];
   #order = 0;
+  /** The next look includes the entries that have failed. */
+  #isAttended = true;
   /** Settles when the last look for entries has ended. */
   #adopting = Promise.resolve();
   /** @type {ReturnType<typeof setTimeout> | undefined} */
@@ -69,9 +73,14 @@ export class Queue {
   /**
    * @param {import('./stored.js').Keeping} keeping
    * @param {import('../model/store.js').Store} store
-   * @param {{storage: import('../base/storage.js').SafeStorage, files: ReturnType<typeof openFiles>}} [browser]
+   * @param {object} [browser]
+   * @param {import('../base/storage.js').SafeStorage} [browser.storage]
+   * @param {ReturnType<typeof openFiles>} [browser.files]
+   * @param {unknown} [browser.locks] `navigator.locks`, or null
    */
-  constructor(keeping, store, { storage, files } = { storage: local, files: openFiles() }) {
+  constructor(keeping, store, { storage = local, files = openFiles(), locks = webLocks() } = {}) {
+    this.#locks = new Locks(storage, locks);
+    this.#canLoseLocks = !locks;
     this.#files = files;
     this.#keeping = keeping;
     this.#store = store;
@@ -89,7 +98,10 @@ export class Queue {
     const place = this.#placeOf(lane, id, lock);
     this.#own.set(id, place);
     this.#write(place, value);
-    if (blob && blob.size <= MAX_SIZE) this.#putFile({ key: id, blob, owner: place.owner });
+    if (!blob || blob.size > MAX_SIZE) return;
+
+    this.#storage.setItem(HAS_FILES, '1');
+    this.#transact('readwrite', (table) => table.put({ key: id, blob, owner: place.owner }));
   }
 
   /** Does not bring back an entry that a logout in another tab has removed. @param {string} id @param {object} value */
@@ -98,15 +110,30 @@ export class Queue {
     if (place && this.#storage.getItem(ENTRY + id)) this.#write(place, value);
   }
 
+  /** The user tries an entry again, so it becomes the newest one with its next update. @param {string} id */
+  renew(id) {
+    const place = this.#own.get(id);
+    if (place) place.order = this.#nextOrder();
+  }
+
+  /** Whether another chat has adopted an entry while this one was frozen. @param {string} id */
+  isTaken(id) {
+    const place = this.#own.get(id);
+    if (!place || !this.#canLoseLocks) return false;
+    return !this.#storage.getItem(ENTRY + id) || this.#granted.get(place.lock)?.isHeld() === false;
+  }
+
+  /** Whether the browser has not taken an entry, because its storage is full or blocked. @param {string} id */
+  isInMemory(id) {
+    return this.#storage.isInMemory(ENTRY + id);
+  }
+
   /** @param {string} id */
   remove(id) {
-    const place = this.#own.get(id);
-    if (!place) return;
+    if (!this.#own.delete(id)) return;
 
-    this.#own.delete(id);
     this.#storage.removeItem(ENTRY + id);
-    if (place.isFromTab) this.#putFile({ key: id, hasEnded: true });
-    else if (this.#storage.getItem(HAS_FILES)) this.#transact('readwrite', (table) => table.delete(id));
+    if (this.#storage.getItem(HAS_FILES)) this.#transact('readwrite', (table) => table.delete(id));
   }
 
   /** Removes the entries of this chat, because the user logs out. */
@@ -121,7 +148,7 @@ export class Queue {
 
     this.#own.delete(id);
     if (![...this.#own.values()].some(({ lock }) => lock === place.lock)) this.#unlock(place.lock);
-    this.#adoptLater();
+    this.#attend();
   }
 
   /**
@@ -130,8 +157,11 @@ export class Queue {
    */
   async start(workers) {
     this.#workers = workers;
+    const { signal } = this.#stopped;
     const onStorage = (/** @type {StorageEvent} */ e) => e.key?.startsWith(ENTRY) && this.#adoptLater();
-    globalThis.addEventListener?.('storage', onStorage, { signal: this.#stopped.signal });
+    globalThis.addEventListener?.('storage', onStorage, { signal });
+    globalThis.addEventListener?.('focus', () => this.#attend(), { signal });
+    this.#followStore(signal);
 
     this.#takeFromTab();
     await this.#adoptNow();
@@ -146,6 +176,23 @@ export class Queue {
     for (const lock of this.#held.keys()) this.#unlock(lock);
   }
 
+  /** Looks for entries when the user opens a conversation, or the chat enters a chatroom. @param {AbortSignal} signal */
+  #followStore(signal) {
+    const store = this.#store;
+    let [open, count] = [store.open, store.conversations.size];
+    const onChange = () => {
+      if (store.open !== open || store.conversations.size > count) this.#attend();
+      [open, count] = [store.open, store.conversations.size];
+    };
+    store.addEventListener('change', onChange, { signal });
+  }
+
+  #attend() {
+    if (this.#foreign().length === 0) return;
+    this.#isAttended = true;
+    this.#adoptLater();
+  }
+
   #adoptLater() {
     if (!this.#stopped.signal.aborted) this.#timer ??= setTimeout(() => this.#adoptNow(), ADOPTION_PAUSE);
   }
@@ -158,7 +205,11 @@ export class Queue {
   }
 
   async #adoptAll() {
-    const wanted = this.#foreign().filter((entry) => this.#workers.some((worker) => worker.wants(entry)));
+    const due = this.#foreign().filter(({ error }) => this.#isAttended || !error);
+    this.#isAttended = false;
+    if (due.length === 0) return;
+
+    const wanted = due.filter((entry) => this.#workers.some((worker) => worker.wants(entry)));
     const workers = new Map(wanted.map((entry) => [entry.lock, this.#workers.find((one) => one.wants(entry))]));
     for (const lock of workers.keys()) {
       if (this.#stopped.signal.aborted || (await this.#acquire(lock))) continue;
@@ -169,22 +220,21 @@ export class Queue {
     // Read again, because the last holder of a lock has worked on its entries until now.
     for (const entry of this.#foreign()) {
       const worker = workers.get(entry.lock);
-      if (worker) await this.#adopt(entry, worker);
+      if (worker) await this.#adopt(entry, worker).catch((e) => globalThis.reportError?.(e));
     }
-    if (this.#foreign().length > 0) this.#adoptLater();
+    if (due.some(({ id, error }) => !error && !this.#own.has(id))) this.#adoptLater();
   }
 
   /** @param {Entry} entry @param {Worker} worker */
   async #adopt(entry, worker) {
-    const { id, owner, user, lane, lock, order, isFromTab } = entry;
-    const hasRow = (entry.file || isFromTab) && this.#storage.getItem(HAS_FILES);
+    const { id, owner, user, lane, lock, order } = entry;
+    const hasRow = entry.file && this.#storage.getItem(HAS_FILES);
     /** @type {import('./stored.js').FileRow | undefined} */
     const row = hasRow ? await this.#transact('readonly', (table) => table.get(id)) : undefined;
     if (!this.#held.has(lock)) return; // the chat has ended, or has released the lane meanwhile
 
-    this.#own.set(id, { id, owner, user, lane, lock, order, isFromTab });
-    if (row?.hasEnded) this.remove(id);
-    else await worker.adopt(entry, row?.blob);
+    this.#own.set(id, { id, owner, user, lane, lock, order });
+    await worker.adopt(entry, row?.blob);
   }
 
   /** The user's entries on which this chat does not work, oldest first. */
@@ -194,18 +244,20 @@ export class Queue {
     return entries.filter(({ id, user }) => user === this.#store.people.me.id && !this.#own.has(id));
   }
 
-  /** Moves what release 0.6 has stored for this tab into the queue. */
+  /**
+   * Moves what release 0.6 has stored for this tab into the queue. A duplicate of the tab can have sent its messages, so
+   * the user decides about them.
+   */
   #takeFromTab() {
     const { tab } = this.#keeping;
+    const lock = randomName('queue-');
     // The stored draft already contains a text with `isDraft`.
-    const messages = listIn(tab, UPLOADS).filter(({ isDraft }) => !isDraft);
-    for (const message of messages) {
-      // A tab that still runs 0.6 holds this lock.
-      const lock = `upload ${messages.find(({ key }) => key === message.key).id}`;
-      this.#write({ ...this.#placeOf(message.key, message.id, lock), user: message.user, isFromTab: true }, message);
+    for (const message of listIn(tab, UPLOADS).filter(({ isDraft }) => !isDraft)) {
+      const place = this.#placeOf(message.key, message.id, `${lock} ${message.key}`);
+      this.#write({ ...place, user: message.user }, { ...message, error: message.error ?? 'upload_interrupted' });
     }
     for (const { user, ...message } of listIn(tab, RECALLS)) {
-      const place = this.#placeOf(CHANGES, `recall-${message.id}`, `recall ${message.id}`);
+      const place = this.#placeOf('changes', `recall-${message.id}`, lock);
       this.#write({ ...place, user }, { change: 'recall', message });
     }
     for (const name of [UPLOADS, RECALLS]) tab.removeItem(name);
@@ -227,18 +279,26 @@ export class Queue {
 
   /** @param {string} lane @param {string} id @param {string} lock @returns {Place} */
   #placeOf(lane, id, lock) {
+    return { id, owner: this.#keeping.owner, user: this.#store.people.me.id, lane, lock, order: this.#nextOrder() };
+  }
+
+  #nextOrder() {
     this.#order = Math.max(Date.now(), this.#order + 1);
-    return { id, owner: this.#keeping.owner, user: this.#store.people.me.id, lane, lock, order: this.#order };
+    return this.#order;
   }
 
   /** @param {Place} place @param {object} value */
   #write(place, value) {
-    this.#storage.setItem(ENTRY + place.id, JSON.stringify({ ...value, ...place }));
+    this.#storage.setItem(ENTRY + place.id, JSON.stringify({ ...value, ...place }), { keepsOld: true });
   }
 
   /** @param {string} name */
   #acquire(name) {
-    if (!this.#held.has(name)) this.#held.set(name, this.#locks.acquire(name));
+    if (!this.#held.has(name)) {
+      const lock = this.#locks.acquire(name);
+      this.#held.set(name, lock);
+      lock.then((granted) => this.#granted.set(name, granted));
+    }
     return this.#held.get(name);
   }
 
@@ -246,14 +306,9 @@ export class Queue {
   async #unlock(name) {
     const lock = this.#held.get(name);
     this.#held.delete(name);
+    this.#granted.delete(name);
     for (const [lane, used] of this.#lanes) if (used === name) this.#lanes.delete(lane);
     (await lock)?.();
-  }
-
-  /** @param {import('./stored.js').FileRow} row */
-  #putFile(row) {
-    this.#storage.setItem(HAS_FILES, '1');
-    this.#transact('readwrite', (table) => table.put(row));
   }
 
   /**

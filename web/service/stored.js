@@ -45,7 +45,6 @@ export const ANNOUNCEMENTS = 'hongyan.announcements';
  * @property {string} key the id of its entry
  * @property {Blob} [blob]
  * @property {string} [owner] as in `Keeping`
- * @property {boolean} [hasEnded] the entry is done, so a copy in a duplicated tab of 0.6 must not be sent
  */
 
 export const openFiles = () => new Table(DATABASES, { database: 'hongyan-uploads', table: 'files' });

@@ -2,11 +2,14 @@
  * The changes that the user has asked for and the node has not confirmed yet, such as a recall without a connection.
  *
  * The SDK keeps such requests only in memory. So the page warns before it is left, and the changes of messages are
- * entries of the durable queue (queue.js). Repeating one of them has no further effect.
+ * entries of the durable queue (queue.js). The next chat repeats them, except an edit that a newer one has replaced.
  */
 
+import { smallestUlid, ulidTime } from '../../sdk/js/host/values.js';
 import { code } from '../base/errors.js';
-import { CHANGES, newEntryId } from './queue.js';
+import { keyOf } from '../model/conversation.js';
+import { textOf } from '../model/replies.js';
+import { newEntryId } from './queue.js';
 
 /** @typedef {{kind: number, target: string, id: string, cid?: string}} MessageRef */
 
@@ -29,6 +32,8 @@ export class Unconfirmed extends EventTarget {
   #requests = new Set();
   /** The changes of messages that are shown as waiting. @type {Set<{id: string, change: Change}>} */
   #late = new Set();
+  /** Settles when all earlier changes are checked. It keeps their order. @type {Promise<unknown>} */
+  #checked = Promise.resolve();
 
   /**
    * @param {import('../model/types.js').Client} client
@@ -61,23 +66,38 @@ export class Unconfirmed extends EventTarget {
   /** Changes a message. @param {Request} request */
   change(request) {
     const id = newEntryId();
-    const stored = { ...request, message: refOf(request.message) };
-    this.queue.add(CHANGES, id, stored);
+    const stored = { ...request, message: refOf(request.message), askedAt: this.sending.store.now() };
+    const lane = request.change === 'edit' ? `edits ${keyOf(stored.message.kind, stored.message.target)}` : 'changes';
+    this.queue.add(lane, id, stored);
     return this.#run(id, stored);
   }
 
-  /** @param {import('./queue.js').Entry} entry */
-  wants({ lane }) {
-    return lane === CHANGES && this.client.state !== 'closed';
+  /** A refused edit returns to the user, so it needs a chat that shows its conversation. @param {Partial<Request>} entry */
+  wants({ change, message }) {
+    if (!message || this.client.state === 'closed') return false;
+    const { only } = this.sending.store;
+    return change !== 'edit' || !only || only === keyOf(message.kind, message.target);
   }
 
-  /** Repeats a change that an earlier chat has left. @param {Request & {id: string}} entry */
+  /** Repeats a change that an earlier chat has left. @param {Request & {id: string, askedAt: number}} entry */
   adopt(entry) {
-    this.#run(entry.id, entry);
+    this.#run(entry.id, entry, entry.change === 'edit' ? this.#isStillDue(entry) : true);
   }
 
-  /** @param {string} id of its entry @param {Request} request */
-  async #run(id, request) {
+  /**
+   * Whether the node still needs an edit. Rejects if the message has got another text since, so the user gets it back.
+   * @param {{message: MessageRef, content: {content: string}, askedAt: number}} edit `askedAt`: by the server's clock, ms
+   */
+  async #isStillDue({ message: { kind, target, id }, content, askedAt }) {
+    const { messages } = await this.client.history(kind, target, { after: smallestUlid(ulidTime(id) - 1) });
+    const stored = messages.find((message) => message.id === id);
+    if (!stored?.edited || stored.edited / 1000 <= askedAt) return true;
+    if (textOf(stored) === content.content) return false;
+    throw Object.assign(new Error('the message has a newer edit'), { code: 'timeout' });
+  }
+
+  /** @param {string} id of its entry @param {Request} request @param {boolean | Promise<boolean>} [isDue] */
+  async #run(id, request, isDue = true) {
     const waiting = { id: request.message.id, change: request.change };
     const timer = setTimeout(() => {
       this.#late.add(waiting);
@@ -85,7 +105,7 @@ export class Unconfirmed extends EventTarget {
     }, PATIENCE);
 
     try {
-      await this.add(this.#ask(request));
+      await this.add(this.#askInTurn(request, isDue));
       this.queue.remove(id);
     } catch (error) {
       if (code(error) === 'closed') return this.queue.release(id); // for the user's next session
@@ -95,6 +115,13 @@ export class Unconfirmed extends EventTarget {
       clearTimeout(timer);
       if (this.#late.delete(waiting)) this.sending.store.notify('thread');
     }
+  }
+
+  /** @param {Request} request @param {boolean | Promise<boolean>} isDue */
+  async #askInTurn(request, isDue) {
+    this.#checked = Promise.allSettled([this.#checked, isDue]).then(() => {});
+    await this.#checked;
+    if (await isDue) await this.#ask(request);
   }
 
   /** @param {Request} request */

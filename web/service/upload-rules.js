@@ -17,13 +17,11 @@ import { keyOf } from '../model/conversation.js';
 /** No message waits for a larger file, unless that is a photo, bytes. */
 const MAX_AWAITED = 1_000_000;
 
-/** @param {Item} item */
-export const hasFile = ({ type }) => CLASSES.some((row) => row.type === type && row.file);
-
 const LINK_FIELDS = CLASSES.flatMap(({ file }) => (file && file !== 'content' ? [file] : []));
 
-/** What tells one file from another: its link, or its data if the message contains them. @param {any} content */
-export const fileIn = (content) => LINK_FIELDS.map((name) => content?.[name]).find(Boolean) ?? content?.content;
+/** What tells one message from another: the link of its file, its text or data, or else all. @param {any} content */
+export const essenceOf = (content) =>
+  LINK_FIELDS.map((name) => content?.[name]).find(Boolean) ?? JSON.stringify(content?.content ?? content);
 
 /**
  * Whether a message has to wait for an upload to its conversation. It does not wait for a large file other than a

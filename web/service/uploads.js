@@ -12,13 +12,16 @@
  * entry of the durable queue (queue.js). The jobs of a chatroom that the chat leaves wait there until a chat enters it.
  */
 
+import { smallestUlid } from '../../sdk/js/host/values.js';
 import { code, needsNewToken, retryAfterOf } from '../base/errors.js';
+import { listen } from '../base/events.js';
 import { keyOf, KIND, parseKey } from '../model/conversation.js';
 import { withoutQuote } from '../model/replies.js';
-import { CHANGES, newEntryId } from './queue.js';
-import { fileIn, hasFile, mustWait } from './upload-rules.js';
+import { newEntryId } from './queue.js';
+import { essenceOf, mustWait } from './upload-rules.js';
 
 /** @typedef {import('../model/types.js').Item} Item */
+/** @typedef {import('./queue.js').Place} Place */
 /** @typedef {import('../../sdk/js/host/types.js').SendOptions} SendOptions */
 
 /**
@@ -40,6 +43,7 @@ import { fileIn, hasFile, mustWait } from './upload-rules.js';
  * @typedef {object} Recording
  * @property {number} duration seconds
  * @property {Blob} samples
+ * @property {boolean} [isInterrupted] the user has left it without sending it, so it stays as not sent
  */
 
 /**
@@ -82,7 +86,7 @@ import { fileIn, hasFile, mustWait } from './upload-rules.js';
  * @property {number} size bytes, or 0 if there is no progress to show
  * @property {((options: Transfer) => Promise<object>) | null} run returns the content. null: it needs no upload, or an
  *   earlier chat has not kept the file
- * @property {(error: unknown) => void} [settle] gets the result of a message that was taken over from `Chat.send`
+ * @property {(error: unknown) => void} [settle] gets the result of a message that was taken over from `Sending.send`
  * @property {AbortController} abort
  * @property {boolean} [isSending] the SDK has its message, and has no answer yet
  * @property {boolean} [hasLeft] the chat has left its chatroom, so it has no row any more
@@ -95,6 +99,9 @@ const UNAVAILABLE = new Set(['not_allowed', 'not_supported']);
 
 /** The time in the id of a message differs from the server's by at most this, ms. */
 const CLOCK_TOLERANCE = 60_000;
+
+/** A chatroom has moved on after this time, so only the user sends an older message, ms. */
+const ROOM_PATIENCE = 10 * 60_000;
 
 /** @param {Item} item @param {Job['stage']} stage @returns {Job} */
 const newJob = (item, stage) => ({ id: newEntryId(), item, stage, size: 0, run: null, abort: new AbortController() });
@@ -118,8 +125,12 @@ export class Uploads {
   #helpers;
   /** Until the first session has begun. @type {Promise<void> | undefined} */
   #firstSession;
-  /** The ids of the stored messages in which adopted entries were recognised. @type {Set<string>} */
-  #recognised = new Set();
+  /**
+   * By the lock of adopted entries: the user's messages in their chatroom that are not recognised as one of them. They
+   * are loaded before the first entry is sent again.
+   * @type {Map<string, Promise<import('../model/types.js').Message[]>>}
+   */
+  #unrecognised = new Map();
 
   /**
    * @param {import('../model/types.js').Client} client
@@ -142,21 +153,21 @@ export class Uploads {
     this.chat = chat;
     this.connection = connection;
     chat.intercept = (item) => this.#intercept(item);
-    chat.addEventListener('failed', (e) => this.#failed(/** @type {CustomEvent} */ (e).detail));
+    listen(chat, 'failed', (item) => this.#failed(item));
     store.addEventListener('change', () => this.#releaseLeftRooms(), { signal: this.#stopped.signal });
     globalThis.addEventListener?.('pagehide', () => this.#save(), { signal: this.#stopped.signal });
   }
 
-  /** Whether a message would have to wait for the next page if this one were closed. A refused one does not count. */
+  /** Whether a message would be lost or delayed if this page were closed. A stored, refused one does not count. */
   get busy() {
-    return [...this.#jobs.values()].some(({ stage, item }) => stage !== 'ready' || item.state !== 'failed');
+    const isAtRest = (/** @type {Job} */ { id, stage, item }) =>
+      stage === 'ready' && item.state === 'failed' && !this.#queue.isInMemory(id);
+    return ![...this.#jobs.values()].every(isAtRest);
   }
 
-  /** The files and recordings of a conversation that are not sent. @param {string} key */
+  /** The messages of a conversation that are in the queue. @param {string} key */
   unsent(key) {
-    return this.#jobsIn(key)
-      .map(({ item }) => item)
-      .filter(hasFile);
+    return this.#jobsIn(key).map(({ item }) => item);
   }
 
   /** @param {string} key */
@@ -195,13 +206,16 @@ export class Uploads {
    * @param {object} [fields] of its content
    * @param {SendOptions} [options]
    */
-  sendRecording(key, { duration, samples }, fields = {}, options = {}) {
+  sendRecording(key, { duration, samples, isInterrupted }, fields = {}, options = {}) {
     const item = this.chat.addPending(key, 'RC:VcMsg', { ...fields, content: '', duration }, options);
     if (!item) return;
 
     const job = this.#recordingJob(item, samples);
     this.#add(job, samples);
-    this.#enqueue(job);
+    if (!isInterrupted) return this.#enqueue(job);
+
+    job.stage = 'stopped';
+    this.#goOn(job, { ...this.#entryOf(job), error: 'recording_interrupted' });
   }
 
   /** @param {Item} item @param {Blob} samples @returns {Job} */
@@ -253,6 +267,10 @@ export class Uploads {
     job.stage = 'ready';
     const admission = this.#firstSession ?? this.chat.admit(key);
     if (admission && !(await this.#isAdmitted(job, admission))) return;
+    if (this.#queue.isTaken(job.id)) {
+      this.#queue.release(job.id);
+      return this.drop(item);
+    }
 
     const isRoom = item.kind === KIND.room;
     if (isRoom) job.sentAt ??= this.store.now();
@@ -303,6 +321,7 @@ export class Uploads {
     const left = jobs.filter(({ hasLeft, isSending }) => hasLeft && !isSending);
     if (left.length === 0) return;
 
+    this.#unrecognised.clear();
     this.#save();
     for (const { id, item, abort, settle } of left) {
       this.#jobs.delete(item.local ?? '');
@@ -346,16 +365,19 @@ export class Uploads {
   /**
    * Whether this chat can go on with an entry of the queue. One that needs the user or the site is left to a chat that
    * shows its conversation.
-   * @param {Entry & {lane: string}} entry
+   * @param {Entry} entry
    */
-  wants({ lane, key, error, awaitsGroup }) {
-    if (lane === CHANGES || !this.#hasPlace(key)) return false;
+  wants({ key, error, awaitsGroup }) {
+    if (!key || !this.#hasPlace(key)) return false;
+    const { only, people, conversations } = this.store;
+    // A chat with a list has no `prepare` for a group that it does not know.
+    if (awaitsGroup && only !== key && !people.isProposed(key) && !conversations.has(key)) return false;
     return this.#helpers.shows(key) || !(error || awaitsGroup);
   }
 
   /**
    * Turns an entry of the queue into a job with a row in the chat, if it still has to be sent.
-   * @param {Entry} entry
+   * @param {Entry & Place} entry
    * @param {Blob} [blob]
    */
   async adopt(entry, blob) {
@@ -369,29 +391,39 @@ export class Uploads {
 
     this.store.conversation(kind, target);
     const item = /** @type {Item} */ (this.chat.addPending(key, type, content, options));
-    const job = { ...this.#adoptedJob(item, entry, blob), id, sentAt, after };
+    const job = { ...this.#adoptedJob(item, checked, blob), id, sentAt, after };
     this.#jobs.set(item.local ?? '', job);
     this.#goOn(job, checked);
   }
 
   /**
-   * Checks whether an entry still has to be sent. The server may have stored a message whose answer the last chat has
-   * not seen, so this looks for its file or text in the history. If that request fails, the entry gets an error, and the user
-   * decides.
-   * @param {Entry} entry
+   * Checks whether an entry for a chatroom still has to be sent. The server may have stored a message whose answer the
+   * last chat has not seen, so this looks for it in the history. In doubt, the entry gets an error, and the user decides.
+   * @param {Entry & Place} entry
    * @returns {Promise<Entry | null>} null: there is nothing left to send
    */
   async #checked(entry) {
-    const { key, content, sentAt, after = '', error } = entry;
-    if (sentAt === undefined || error) return entry;
-    try {
-      const sent = await this.chat.sentSince(key, sentAt - CLOCK_TOLERANCE);
-      const candidates = sent.filter(({ id }) => id > after && !this.#recognised.has(id));
-      const stored = candidates.find((m) => fileIn(m.content) === fileIn(content));
-      if (!stored) return entry;
+    const { key, content, sentAt, after = '', error, lock, order } = entry;
+    if (parseKey(key).kind !== KIND.room || error) return entry;
 
-      this.#recognised.add(stored.id);
-      return null;
+    const doubtful = { ...entry, error: 'timeout' };
+    const unsent = Date.now() - order > ROOM_PATIENCE ? doubtful : entry;
+    if (sentAt === undefined) return unsent;
+
+    try {
+      const loading = this.#unrecognised.get(lock) ?? this.chat.sentSince(key, sentAt - CLOCK_TOLERANCE);
+      this.#unrecognised.set(lock, loading);
+      const sent = await loading;
+      const candidates = sent.filter(({ id }) => id > after);
+      const stored = candidates.find((m) => essenceOf(m.content) === essenceOf(content));
+      if (stored) {
+        sent.splice(sent.indexOf(stored), 1);
+        return null;
+      }
+
+      // The node can have changed its text, or a moderator can have recalled it.
+      const since = smallestUlid(sentAt - CLOCK_TOLERANCE);
+      return candidates.some(({ id }) => id >= since) ? doubtful : unsent;
     } catch (e) {
       return { ...entry, error: code(e) };
     }
@@ -404,8 +436,8 @@ export class Uploads {
    * @param {Blob} [blob]
    * @returns {Job}
    */
-  #adoptedJob(item, { stage, file, type, content }, blob) {
-    if (stage === 'held' || stage === 'ready') return newJob(item, stage);
+  #adoptedJob(item, { stage, file, type, content, error }, blob) {
+    if (stage === 'held' || stage === 'ready') return newJob(item, error ? 'ready' : stage);
     if (blob && file?.isRecording) return { ...this.#recordingJob(item, blob), stage: 'stopped' };
     if (blob && file) return { ...this.#fileJob(item, { ...file, blob, type, content }, {}), stage: 'stopped' };
     return { ...newJob(item, 'stopped'), file, size: file?.size ?? 0 };
@@ -476,6 +508,8 @@ export class Uploads {
     if (item.state !== 'failed') return; // the second click of a double click
     const job = this.#jobs.get(item.local ?? '');
     if (!job) return this.chat.retry(item);
+
+    this.#queue.renew(job.id);
     if (job.stage === 'ready') return this.#sendMessage(job);
     if (job.run) return this.#enqueue(job);
 

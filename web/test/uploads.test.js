@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { SafeStorage } from '../base/storage.js';
 import { KIND } from '../model/conversation.js';
 import { messaging } from '../service/messaging.js';
 import { Connection } from '../service/connection.js';
@@ -12,9 +13,13 @@ import { newBrowser, newStorage, queueOf } from './support/queue.js';
 const isEmpty = ({ storage, rows }) => rows.size === 0 && !storage.keys().some((key) => key.includes('queue'));
 
 /** A chat in a new tab of `browser`. Its server has `history`, and answers each message with `answer`. */
-async function chatIn(t, browser, { kind = KIND.private, history = [], answer, user = 'ann', tab, firstSession } = {}) {
+async function chatIn(
+  t,
+  browser,
+  { kind = KIND.private, history = [], answer, user = 'ann', tab, firstSession, only } = {},
+) {
   const [client, store, started] = [new FakeClient(), annsStore(), []];
-  client.answers.history = { messages: history, more: false };
+  client.answers.history = async () => ({ messages: await history, more: false });
   if (answer) client.answers.send = answer;
   client.upload = (blob, { name, signal }) =>
     new Promise((resolve, reject) => {
@@ -23,6 +28,7 @@ async function chatIn(t, browser, { kind = KIND.private, history = [], answer, u
     });
   const chat = messaging(client, store, () => 'away');
   store.people.me.id = user;
+  if (only) store.only = only;
   const encode = async (samples) => `amr of ${await samples.text()}`;
   const connection = new Connection(client, async () => {});
   const helpers = { encode, firstSession };
@@ -42,7 +48,7 @@ async function chatIn(t, browser, { kind = KIND.private, history = [], answer, u
     uploads,
     unconfirmed,
     store,
-    record: (sound) => uploads.sendRecording(key, { duration: 1, samples: new Blob([sound]) }),
+    record: (sound, more) => uploads.sendRecording(key, { duration: 1, samples: new Blob([sound]), ...more }),
     stop,
     attach: (name, type = 'RC:ImgMsg', size = 4) =>
       uploads.send(key, { blob: new Blob([new Uint8Array(size)]), name, type, content: {}, field: 'imageUri' }),
@@ -163,7 +169,8 @@ test('the next chat repeats the changes that the node has not confirmed, in orde
   await settle();
 
   const next = await chatIn(t, browser);
-  const asked = next.client.asked.map(([name, { id }, ...rest]) => [name, id, ...rest]);
+  const changes = next.client.asked.filter(([name]) => name !== 'history');
+  const asked = changes.map(([name, { id }, ...rest]) => [name, id, ...rest]);
   assert.deepEqual(asked, [
     ['edit', 'm001', { content: 'better' }],
     ['react', 'm002', '👍', true],
@@ -173,7 +180,7 @@ test('the next chat repeats the changes that the node has not confirmed, in orde
   assert.ok(isEmpty(browser));
 });
 
-test('what a tab of 0.6 has stored is sent once, also if that tab was duplicated', async (t) => {
+test('what a tab of 0.6 has stored comes back as not sent, because a duplicate of the tab may have sent it', async (t) => {
   const browser = newBrowser();
   const ids = [0, 1, 2].map((n) => `${Date.now()}-${n}`);
   const common = { user: 'ann', key: '1:bo', type: 'RC:TxtMsg', stage: 'held' };
@@ -183,18 +190,20 @@ test('what a tab of 0.6 has stored is sent once, also if that tab was duplicated
     { ...common, id: ids[1], content: { content: 'after' } },
     { ...common, id: ids[2], content: { content: 'in the draft' }, isDraft: true },
   ];
-  const tabs = [newStorage(), newStorage()];
-  for (const tab of tabs) tab.setItem('hongyan.uploads', JSON.stringify(list));
-  tabs[0].setItem('hongyan.recalls', JSON.stringify([{ kind: 1, target: 'bo', id: 'm1', cid: 'c1', user: 'ann' }]));
+  const tab = newStorage();
+  tab.setItem('hongyan.uploads', JSON.stringify(list));
+  tab.setItem('hongyan.recalls', JSON.stringify([{ kind: 1, target: 'bo', id: 'm1', cid: 'c1', user: 'ann' }]));
   browser.storage.setItem('hongyan.uploads.files', '1');
   browser.rows.set(ids[0], { key: ids[0], blob: new Blob(['a']) });
 
-  const first = await chatIn(t, browser, { tab: tabs[0] });
+  const first = await chatIn(t, browser, { tab });
+  assert.deepEqual(first.sent(), []);
+  const [photo, text] = first.items();
+  first.uploads.retry(photo);
   await first.end(0);
+  await first.uploads.retry(text);
   assert.deepEqual([first.sent(), first.client.requests('recall')[0][0].cid], [['a', 'after'], 'c1']);
-  first.stop();
-  await settle();
-  assert.deepEqual((await chatIn(t, browser, { tab: tabs[1] })).items(), []);
+  assert.ok(isEmpty(browser));
 });
 
 test('the next chat sends the photos that a chatroom has not stored', async (t) => {
@@ -261,4 +270,141 @@ test('a refused photo stays with its reason and its end, until it is sent', asyn
     await next.uploads.retry(next.items()[0]);
     assert.deepEqual([next.sent(), isEmpty(browser)], [['a'], true]);
   }
+});
+
+/** Closes a chat after it has done something. */
+async function closedAfter(t, browser, options, act) {
+  const chat = await chatIn(t, browser, options);
+  await act(chat);
+  await settle();
+  chat.stop();
+  await settle();
+}
+
+const statesIn = ({ items }) => items().map(({ state }) => state);
+const edit = ({ unconfirmed }) =>
+  void unconfirmed.change({ change: 'edit', message: message(1), content: { content: 'at 8' } });
+
+test('an edit of an earlier chat does not replace a newer one', async (t) => {
+  for (const [content, refusals] of [
+    ['at 9', 1],
+    ['at 8', 0],
+  ]) {
+    const browser = newBrowser();
+    await closedAfter(t, browser, { answer: never }, edit);
+
+    const history = Promise.withResolvers();
+    const next = await chatIn(t, browser, { history: history.promise });
+    const onRefused = t.mock.fn();
+    next.unconfirmed.addEventListener('refused', onRefused);
+    history.resolve([message(1, { content: { content }, edited: (Date.now() + 1) * 1000 })]);
+    await settle();
+    assert.deepEqual(
+      [next.client.requests('edit'), onRefused.mock.callCount(), isEmpty(browser)],
+      [[], refusals, true],
+    );
+  }
+});
+
+test('a chat for one conversation leaves the edits of others alone', async (t) => {
+  const browser = newBrowser();
+  await closedAfter(t, browser, { answer: never }, edit);
+  assert.deepEqual((await chatIn(t, browser, { only: '1:cy' })).client.requests('edit'), []);
+  assert.equal((await chatIn(t, browser, { only: '1:bo' })).client.requests('edit').length, 1);
+});
+
+test('a chat does not send what another one has adopted while it was frozen', async (t) => {
+  const browser = { ...newBrowser(), locks: null };
+  const frozen = await chatIn(t, browser);
+  frozen.attach('a');
+  frozen.say('one');
+  await settle();
+  for (const key of browser.storage.keys()) if (key.includes('lease')) browser.storage.removeItem(key);
+
+  const other = await chatIn(t, browser);
+  await frozen.end(0);
+  await other.end(0);
+  assert.deepEqual([frozen.sent(), frozen.items(), other.sent()], [[], [], ['a', 'one']]);
+});
+
+test('a refused text stays with the tab that reloads, and moves only to a tab that the user turns to', async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+  const browser = newBrowser();
+  const first = await chatIn(t, browser, { answer: error('muted') });
+  await first.say('one');
+  const other = await chatIn(t, browser);
+  const closeAndWait = async (chat) => {
+    chat.stop();
+    await settle();
+    t.mock.timers.tick(5000);
+    await settle();
+  };
+  await closeAndWait(first);
+  const reloaded = await chatIn(t, browser);
+  assert.deepEqual([statesIn(reloaded), statesIn(other)], [['failed'], []]);
+
+  other.store.setOpen('1:bo');
+  await closeAndWait(reloaded);
+  assert.deepEqual(statesIn(other), ['failed']);
+});
+
+test('the user decides about a text for a chatroom that is old, or that the node may have changed', async (t) => {
+  t.mock.timers.enable({ apis: ['Date'], now: Date.now() });
+  const masked = message(1, { kind: KIND.room, mine: true, content: { content: 'oh ****' } });
+  for (const [history, pause] of [
+    [[masked], 0],
+    [[], 3_600_000],
+  ]) {
+    const browser = newBrowser();
+    await closedAfter(t, browser, { kind: KIND.room, answer: never }, ({ say }) => void say('oh darn'));
+    t.mock.timers.tick(pause);
+
+    const next = await chatIn(t, browser, { kind: KIND.room, history });
+    assert.deepEqual([next.sent(), statesIn(next)], [[], ['failed']]);
+    await next.uploads.retry(next.items()[0]);
+    assert.deepEqual(next.sent(), ['oh darn']);
+  }
+});
+
+test('a full storage keeps the entries that it has, and a new one makes the page warn', async (t) => {
+  const disk = Object.create({
+    getItem: (key) => disk[key] ?? null,
+    setItem: (key, value) => (disk[key] = value),
+    removeItem: (key) => delete disk[key],
+  });
+  const browser = newBrowser();
+  const page = () => ({ ...browser, storage: new SafeStorage(() => disk) });
+  await closedAfter(t, page(), { answer: error('muted') }, async ({ say, uploads }) => {
+    await say('stored');
+    assert.equal(uploads.busy, false);
+    Object.getPrototypeOf(disk).setItem = () => assert.fail('full');
+    await say('in memory');
+    assert.equal(uploads.busy, true);
+  });
+  assert.deepEqual(
+    (await chatIn(t, page())).items().map(({ content }) => content.content),
+    ['stored'],
+  );
+});
+
+test('an interrupted recording stays until the user sends it', async (t) => {
+  const browser = newBrowser();
+  await closedAfter(t, browser, {}, ({ record }) => record('hello', { isInterrupted: true }));
+  const next = await chatIn(t, browser);
+  assert.deepEqual([next.sent(), statesIn(next)], [[], ['failed']]);
+  next.uploads.retry(next.items()[0]);
+  await until(() => next.sent()[0] === 'amr of hello', 'it is sent');
+});
+
+test('a first message waits for a chat that can create its group', async (t) => {
+  const browser = newBrowser();
+  const common = { user: 'ann', order: 1, stage: 'held', type: 'RC:TxtMsg', content: { content: 'Hello' } };
+  const entries = [{ key: '3:bike', awaitsGroup: true }, { key: '1:bo' }];
+  for (const [id, entry] of entries.entries())
+    browser.storage.setItem(`hongyan.queue ${id}`, JSON.stringify({ ...common, ...entry, id, lock: `lock ${id}` }));
+  const next = await chatIn(t, browser);
+  assert.deepEqual(
+    next.client.requests('send').map(([{ target }]) => target),
+    ['bo'],
+  );
 });

@@ -140,7 +140,7 @@ export class Composer {
     const { t } = this.ui;
     this.input.setAttribute('aria-label', t('compose.label', { name }));
     if (key === this.#key) return this.mentions.refresh();
-    this.discardRecording();
+    this.interruptRecording();
     this.#picker?.close();
     this.#key = key;
     this.#aside = { text: draft, mentions: this.actions.mentions(key, draft) };
@@ -392,27 +392,33 @@ export class Composer {
     });
     this.#ticker = setInterval(() => {
       // No event tells that the page has hidden the chat with a style.
-      if (this.recording.checkVisibility?.({ visibilityProperty: true }) === false) return this.discardRecording();
+      if (this.recording.checkVisibility?.({ visibilityProperty: true }) === false) return this.interruptRecording();
       draw();
       this.#typing('RC:VcMsg');
     }, 200);
     byId('record-send', HTMLButtonElement).focus();
   }
 
-  async #sendRecording() {
+  async #sendRecording(isInterrupted = false) {
     const { t, toast } = this.ui;
     const recorder = this.#recorder;
     if (!recorder) return;
     const [key, finished] = [this.#key, recorder.finish()];
-    this.#sentAt = performance.now();
+    if (!isInterrupted) this.#sentAt = performance.now();
     this.#endRecording();
     try {
       const recording = await finished;
       const { fields, options } = this.#takeReply(key);
-      this.actions.record(key, recording, fields, options);
+      this.actions.record(key, { ...recording, isInterrupted }, fields, options);
     } catch (e) {
+      if (isInterrupted) return;
       toast(t(`record.${code(e) === 'unknown' ? 'failed' : code(e)}`));
     }
+  }
+
+  /** Turns the microphone off. What it has recorded stays in its conversation as a message that is not sent. */
+  interruptRecording() {
+    this.#sendRecording(true);
   }
 
   /** Turns the microphone off, if it is on. */
