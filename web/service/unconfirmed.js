@@ -63,7 +63,7 @@ export class Unconfirmed extends EventTarget {
     return request.finally(() => this.#requests.delete(request));
   }
 
-  /** Changes a message. @param {Request} request */
+  /** Changes a message. @param {Request} request @returns {Promise<unknown>} the error, if the node has refused it */
   change(request) {
     const id = newEntryId();
     const stored = { ...request, message: refOf(request.message), askedAt: this.sending.store.now() };
@@ -107,10 +107,12 @@ export class Unconfirmed extends EventTarget {
     try {
       await this.add(this.#askInTurn(request, isDue));
       this.queue.remove(id);
+      return undefined;
     } catch (error) {
-      if (code(error) === 'closed') return this.queue.release(id); // for the user's next session
+      if (code(error) === 'closed') return void this.queue.release(id); // for the user's next session
       this.dispatchEvent(new CustomEvent('refused', { detail: { request, error } }));
       this.queue.remove(id);
+      return error;
     } finally {
       clearTimeout(timer);
       if (this.#late.delete(waiting)) this.sending.store.notify('thread');
