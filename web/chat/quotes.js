@@ -4,6 +4,7 @@
  */
 
 import { smallestUlid, ulidTime } from '../../sdk/js/host/values.js';
+import { listen } from '../base/events.js';
 import { keyOf, parseKey } from '../model/conversation.js';
 import { isGone, withoutQuote } from '../model/replies.js';
 
@@ -40,16 +41,14 @@ export function withdrawQuotes(page) {
     check(key, (quoted) => messages.some((m) => m.id === quoted && m.recalled));
   }
 
-  store.addEventListener('change', (e) => {
-    const { part, key } = /** @type {CustomEvent} */ (e).detail;
+  listen(store, 'change', ({ part, key }) => {
     if (part !== 'thread') return;
     check(key, (id) => isGone(store.threads.get(key), id));
     checkOldOriginal(key).catch(() => {}); // the node still takes the quote out of the sent reply
   });
   // The page may not have loaded the message.
-  const recalled = (/** @type {Event} */ e) => {
-    const recall = /** @type {CustomEvent} */ (e).detail;
+  const recalled = (/** @type {{kind: number, target: string, id: string}} */ recall) => {
     check(keyOf(recall.kind, recall.target), (id) => id === recall.id);
   };
-  client.addEventListener('recall', recalled, { signal: ui.signal });
+  listen(client, 'recall', recalled, ui.signal);
 }

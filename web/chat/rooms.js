@@ -3,6 +3,7 @@
  * `page.store.only` is the key of the one conversation to which an embedded chat is limited, or ''.
  */
 
+import { listen } from '../base/events.js';
 import { keyOf, KIND, parseKey } from '../model/conversation.js';
 
 /** @typedef {import('./assembly.js').Needs<'ui' | 'host' | 'store' | 'rooms' | 'memory' | 'navigation'>} Needs */
@@ -49,11 +50,10 @@ async function enterAgain(page, target) {
 /** @param {Needs} page */
 export function followRooms(page) {
   const { rooms } = page;
-  const detailOf = (/** @type {Event} */ e) => /** @type {CustomEvent} */ (e).detail;
-  rooms.addEventListener('end', (e) => ended(page, detailOf(e).target, detailOf(e).reason));
-  rooms.bans.addEventListener('changed', (e) => ended(page, detailOf(e), 'banned'));
+  listen(rooms, 'end', ({ target, reason }) => ended(page, target, reason));
+  listen(rooms.bans, 'changed', (target) => ended(page, target, 'banned'));
   // The user has not asked for this attempt, so its failure needs no notice.
-  rooms.bans.addEventListener('lifted', (e) => enterAgain(page, detailOf(e)).catch(() => {}));
+  listen(rooms.bans, 'lifted', (target) => enterAgain(page, target).catch(() => {}));
 }
 
 /**

@@ -3,6 +3,7 @@
  */
 
 import { applyAmendment } from '../../sdk/js/host/values.js';
+import { listen } from '../base/events.js';
 import { keyOf } from '../model/conversation.js';
 
 /** An unfinished answer is removed after this time without new text, ms. Its next piece shows it again. */
@@ -21,11 +22,10 @@ export class Changes {
    */
   constructor(client, store) {
     this.store = store;
-    const detailOf = (/** @type {Event} */ e) => /** @type {CustomEvent} */ (e).detail;
-    client.addEventListener('amended', (e) => this.#amended(detailOf(e)));
-    client.addEventListener('stream', (e) => this.#grown(detailOf(e)));
-    for (const name of ['message', 'recall']) client.addEventListener(name, (e) => this.#end(detailOf(e).id));
-    store.addEventListener('change', (e) => this.#showIn(detailOf(e).key));
+    listen(client, 'amended', (amendment) => this.#amended(amendment));
+    listen(client, 'stream', (message) => this.#grown(message));
+    for (const name of ['message', 'recall']) listen(client, name, ({ id }) => this.#end(id));
+    listen(store, 'change', ({ key }) => this.#showIn(key));
   }
 
   /** @param {import('../../sdk/js/host/types.js').Amendment} amendment */

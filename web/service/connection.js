@@ -7,6 +7,8 @@
  * fails during a large transfer proves nothing either, because it waits behind the transfer.
  */
 
+import { listen } from '../base/events.js';
+
 /** Shorter interruptions are not displayed, ms. */
 export const PATIENCE = 700;
 /** Timeout of a check, and the pause between two checks, ms. */
@@ -34,8 +36,7 @@ export class Connection extends EventTarget {
   constructor(client, request) {
     super();
     this.request = request;
-    client.addEventListener('state', (e) => {
-      const { state, retryIn = 0 } = /** @type {CustomEvent} */ (e).detail;
+    listen(client, 'state', ({ state, retryIn = 0 }) => {
       this.state = state;
       this.retryAt = performance.now() + retryIn;
       this.#silent = false;

@@ -2,6 +2,7 @@
  * Subscribes to the online status of the users in the open conversation and in the newest ones.
  */
 
+import { listen } from '../base/events.js';
 import { hasMembers } from '../model/conversation.js';
 
 /** Maximum number of users in a subscription. */
@@ -23,23 +24,21 @@ export class Presence {
   constructor(client, store) {
     this.client = client;
     this.store = store;
-    client.addEventListener('presence', (e) => {
-      const { user, online } = /** @type {CustomEvent} */ (e).detail;
+    listen(client, 'presence', ({ user, online }) => {
       store.people.presence(user, online);
       if (!online) for (const key of [...store.typing.keys()]) store.setTyping(key, null, user);
     });
-    client.addEventListener('state', (e) => {
-      if (/** @type {CustomEvent} */ (e).detail.state === 'connected') this.#later();
+    listen(client, 'state', ({ state }) => {
+      if (state === 'connected') this.#later();
     });
     // Presence begins and ends with the right to write, and the node does not resume a subscription by itself.
-    client.addEventListener('permission_changed', (e) => {
-      const place = /** @type {CustomEvent} */ (e).detail;
+    listen(client, 'permission_changed', (place) => {
       if (place.target !== undefined && !store.people.partner(place)) return;
       this.#subscribed = '';
       this.#later();
     });
-    store.addEventListener('change', (e) => {
-      if (/** @type {CustomEvent} */ (e).detail.part !== 'thread') this.#later();
+    listen(store, 'change', ({ part }) => {
+      if (part !== 'thread') this.#later();
     });
   }
 

@@ -4,6 +4,7 @@
  */
 
 import { code } from '../base/errors.js';
+import { listen } from '../base/events.js';
 import { KIND } from '../model/conversation.js';
 import { setAlarm } from './alarm.js';
 
@@ -28,8 +29,7 @@ export class RoomBans extends EventTarget {
     this.client = client;
     this.store = store;
     client.addEventListener('live', () => this.#checkAll());
-    client.addEventListener('permission_changed', (e) => {
-      const { kind, target } = /** @type {CustomEvent} */ (e).detail;
+    listen(client, 'permission_changed', ({ kind, target }) => {
       if (!target) this.#checkAll();
       else if (kind === KIND.room) this.#check(target);
     });

@@ -3,6 +3,7 @@
  */
 
 import { code } from '../base/errors.js';
+import { listen } from '../base/events.js';
 import { keyOf, KIND, parseKey } from '../model/conversation.js';
 import { RoomBans } from './room-bans.js';
 import { ROOMS } from './stored.js';
@@ -24,8 +25,7 @@ export class Rooms extends EventTarget {
     this.store = store;
     this.storage = storage;
     this.bans = new RoomBans(client, store);
-    client.addEventListener('room', (e) => {
-      const { target, end } = /** @type {CustomEvent} */ (e).detail;
+    listen(client, 'room', ({ target, end }) => {
       if (end) this.#ended(target, end);
     });
   }

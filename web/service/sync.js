@@ -11,6 +11,7 @@
  */
 
 import { isTemporary } from '../base/errors.js';
+import { listen } from '../base/events.js';
 import { AFTER_EVENT, AFTER_USE } from '../model/outdated.js';
 
 /** @typedef {import('../model/outdated.js').Part} Part */
@@ -76,18 +77,16 @@ export class Sync {
       viewers: (key) => screen.showsThread() && rooms.count(key),
     };
 
-    const detailOf = (/** @type {Event} */ e) => /** @type {CustomEvent} */ (e).detail;
-    for (const [name, rule] of Object.entries(AFTER_EVENT))
-      client.addEventListener(name, (e) => this.#apply(rule, detailOf(e)));
-    store.addEventListener('outdated', (e) => this.#outdate(detailOf(e)));
+    for (const [name, rule] of Object.entries(AFTER_EVENT)) listen(client, name, (detail) => this.#apply(rule, detail));
+    listen(store, 'outdated', (detail) => this.#outdate(detail));
     store.addEventListener('change', () => this.#followOpen());
     // The sender of a message has read the earlier ones.
-    chat.receiving.addEventListener('arrived', (e) => {
-      if (detailOf(e).key === store.open) this.#written();
+    listen(chat.receiving, 'arrived', ({ key }) => {
+      if (key === store.open) this.#written();
     });
     chat.sending.addEventListener('sent', () => this.#written());
     names.addEventListener('erased', () => chat.history.reload());
-    groups.addEventListener('replaced', (e) => chat.history.reloadThread(detailOf(e)));
+    listen(groups, 'replaced', (key) => chat.history.reloadThread(key));
   }
 
   /** Begins to request periodically what no frame announces. */
