@@ -65,6 +65,18 @@ describe('texts in the chat page', () => {
     await ann.leave();
   });
 
+  it('highlights only the first hundred mentions of a message', async () => {
+    const mia = await Person.login('Mia');
+    const content = `many ${'@Mia '.repeat(60)}\n\n`.repeat(2);
+    const mentionedInfo = { type: 2, userIdList: ['mia'] };
+    await publish('caller', 'mia', 'RC:TxtMsg', { content, format: 'markdown', mentionedInfo });
+    await mia.open('caller');
+    await mia.message('many').waitFor();
+    assert.equal(await mia.message('many').locator('.mention').count(), 100);
+    assert.equal((await mia.message('many').textContent()).match(/@Mia/g).length, 120);
+    await mia.leave();
+  });
+
   it('keeps the selection and the focus in a plain text that grows, ends and gets a reaction', async (t) => {
     const eli = await Person.login('Eli');
     const bot = await connect(t, 'writer', 'Writer');

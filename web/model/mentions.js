@@ -98,14 +98,15 @@ export function matching(people, query) {
  *
  * @param {string} text
  * @param {Named[]} people
+ * @param {number} [limit] only this many are found
  * @returns {Mention[]}
  */
-export function findMentions(text, people) {
+export function findMentions(text, people, limit = Infinity) {
   const found = [];
   /** How often each user was found. @type {Map<string, number>} */
   const counts = new Map();
   const count = (/** @type {Named} */ { id }) => counts.get(id) ?? 0;
-  for (let from = text.indexOf('@'); from >= 0; from = text.indexOf('@', from + 1)) {
+  for (let from = text.indexOf('@'); from >= 0 && found.length < limit; from = text.indexOf('@', from + 1)) {
     /** @type {Named | undefined} */
     let best;
     for (const person of people) {

@@ -4,6 +4,8 @@
  * A view has two functions. The first reads the state, and returns *values*: plain data with all that the view shows.
  * The second makes elements from these values, and reads no state. It runs only if the values or the language differ
  * from those of its last run, so no view has to list what it depends on.
+ *
+ * Plain data are primitives, arrays and object literals. A change within a Set, Map or Date is not noticed.
  */
 
 /** @typedef {import('./ui.js').Ui} Ui */

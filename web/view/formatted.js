@@ -15,6 +15,10 @@ import { outLink } from './links.js';
 
 /** @typedef {import('../model/inline.js').Part} Part */
 /** @typedef {import('./mentions.js').Mention} Mention */
+/** @typedef {{mentions: Mention[], left: number}} Highlights the names, and how many more of them are highlighted */
+
+/** Further mentions in a message stay text. Thousands of them would freeze the page. */
+const MAX_HIGHLIGHTS = 100;
 
 /**
  * @param {string} text
@@ -23,20 +27,21 @@ import { outLink } from './links.js';
 export function formatted(text, { markdown, growing, mentions = [] } = {}) {
   const parts = markdown ? parseMarkdown(text, growing) : parsePlain(text);
   const classes = ['text', markdown && 'markdown', hasRightToLeft(text) && 'bidi'];
+  const highlights = { mentions, left: MAX_HIGHLIGHTS };
   return h(
     'div',
-    { class: classes.filter(Boolean).join(' '), dir: directionOf(text, findMentions(text, mentions)) },
-    parts.flatMap((part) => draw(part, mentions)),
+    { class: classes.filter(Boolean).join(' '), dir: direction(text, mentions) },
+    parts.flatMap((part) => draw(part, highlights)),
   );
 }
 
-/** @param {Part} part @param {Mention[]} mentions @returns {import('./dom.js').Simple[]} */
-function draw(part, mentions) {
-  if (typeof part === 'string') return withMentions(part, mentions);
+/** @param {Part} part @param {Highlights} highlights @returns {import('./dom.js').Simple[]} */
+function draw(part, highlights) {
+  if (typeof part === 'string') return withMentions(part, highlights);
   const { tag, href = '', start, value, align, level } = part;
   const isLiteral = tag === 'code' || tag === 'pre' || tag === 'a';
-  const children = part.children.flatMap((child) => draw(child, isLiteral ? [] : mentions));
-  const dir = ['p', 'heading', 'th', 'td'].includes(tag) && ownDirection(plainText(part), mentions);
+  const children = part.children.flatMap((child) => draw(child, isLiteral ? { mentions: [], left: 0 } : highlights));
+  const dir = ['p', 'heading', 'th', 'td'].includes(tag) && ownDirection(plainText(part), highlights.mentions);
   switch (tag) {
     case 'a':
       return [outLink(href, {}, children), hostOf(part)];
@@ -56,10 +61,15 @@ function draw(part, mentions) {
   }
 }
 
+/** @param {string} text @param {Mention[]} mentions */
+function direction(text, mentions) {
+  return hasRightToLeft(text) ? directionOf(text, findMentions(text, mentions, MAX_HIGHLIGHTS)) : 'auto';
+}
+
 /** The attribute `dir` of a block, unless its first letter has that direction. @param {string} text @param {Mention[]} mentions */
 function ownDirection(text, mentions) {
-  const direction = directionOf(text, findMentions(text, mentions));
-  return direction !== 'auto' && direction;
+  const dir = direction(text, mentions);
+  return dir !== 'auto' && dir;
 }
 
 /** The host to which a link leads, unless its text begins with exactly that. @param {Exclude<Part, string>} link */
@@ -69,13 +79,16 @@ function hostOf(link) {
   return shown !== host && h('span', { class: 'link-host' }, ' (', h('bdi', {}, host), ')');
 }
 
-/** Highlights the mentions in a text. @param {string} text @param {Mention[]} named */
-function withMentions(text, named) {
+/** Highlights the mentions in a text. @param {string} text @param {Highlights} highlights */
+function withMentions(text, highlights) {
+  const found = findMentions(text, highlights.mentions, highlights.left);
+  highlights.left -= found.length;
+
   /** @type {(Node | string)[]} */
   const parts = [];
   let end = 0;
-  for (const { from, to, id } of findMentions(text, named)) {
-    const isMe = named.some((one) => one.id === id && one.isMe);
+  for (const { from, to, id } of found) {
+    const isMe = highlights.mentions.some((one) => one.id === id && one.isMe);
     parts.push(
       text.slice(end, from),
       h('span', { class: isMe ? 'mention mention-me' : 'mention' }, text.slice(from, to)),

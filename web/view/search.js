@@ -149,12 +149,16 @@ async function findMessages(page, query) {
   return results;
 }
 
-/** All text in which the server searches. @param {Needs} page @param {Message} m */
+/**
+ * All text in which the server searches, with its marks if it is Markdown.
+ * @param {Needs} page
+ * @param {Message} m
+ */
 function searchedText({ ui, store }, m) {
   if (isHidden(m, store.people)) return ui.t('hidden');
 
   const what = describe(m);
-  if (what.as === 'text') return wordsOf(what.text + (what.rest ?? ''), what);
+  if (what.as === 'text') return what.text + (what.rest ?? '');
   if ('caption' in what && what.caption) return `${what.as === 'file' ? what.name : ''} ${what.caption}`;
   if (what.as === 'card') return `${what.title} ${what.text}`;
   if (what.as === 'bundle') return what.lines.join(' ');
@@ -168,6 +172,7 @@ function hitValues(page, m, query) {
   const { t, texts } = page.ui;
   const { people } = page.store;
   const peer = people.peer(m);
+  const what = describe(m);
   return {
     key: `${m.id} ${keyOf(m.kind, m.target)}`,
     peer,
@@ -175,7 +180,9 @@ function hitValues(page, m, query) {
     fullTime: fullTime(m.time, texts.locale),
     sender: m.from !== peer.id && t('list.from', { name: m.mine ? t('search.me') : people.name(m.from), text: '' }),
     audience: audienceMark(page.ui, m),
-    parts: excerpt(searchedText(page, m), query),
+    text: searchedText(page, m),
+    markdown: what.as === 'text' && what.markdown && !isHidden(m, people),
+    query,
   };
 }
 
@@ -183,8 +190,9 @@ function hitValues(page, m, query) {
 function hitRow({ avatar }, hit, onclick) {
   const time = h('time', { class: 'chat-time', title: hit.fullTime }, hit.time);
   const top = h('span', { class: 'chat-top' }, h('span', { class: 'chat-name' }, fullName(hit.peer)), time);
-  const parts = hit.parts.map(({ text, marked }) => (marked ? h('mark', {}, text) : text));
-  const dir = directionOf(hit.parts.map(({ text }) => text).join(''));
+  const pieces = excerpt(wordsOf(hit.text, hit), hit.query);
+  const parts = pieces.map(({ text, marked }) => (marked ? h('mark', {}, text) : text));
+  const dir = directionOf(pieces.map(({ text }) => text).join(''));
   const bottom = h('span', { class: 'hit-text' }, hit.sender, hit.audience, h('bdi', { dir }, parts));
 
   const lines = h('span', { class: 'chat-text' }, top, bottom);
