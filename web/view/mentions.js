@@ -15,13 +15,14 @@ import { LANGUAGES } from '../texts/words.js';
  * @param {import('../model/people.js').People} people
  */
 export function mentionable(ui, users, people) {
+  if (!users.length) return [];
+
   const everybody = [ui.t('mention.all'), ...Object.values(LANGUAGES).map(({ everyone }) => everyone)];
   return users.flatMap((id) => (id === EVERYBODY ? everybody : people.publicNames(id)).map((name) => ({ id, name })));
 }
 
 /** @param {Ui} ui @param {string[]} users @param {import('../model/people.js').People} people @returns {Mention[]} */
 export function mentionValues(ui, users, people) {
-  if (!users.length) return [];
   return mentionable(ui, users, people).map((one) => ({ ...one, isMe: [people.me.id, EVERYBODY].includes(one.id) }));
 }
 

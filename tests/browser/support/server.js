@@ -16,13 +16,15 @@ export { binary, freePort };
 
 export class Server extends NodeProcess {
   #folder = '';
+  #program = binary;
 
   /** Environment of `hongyan`. Without the sample group, new users have no conversations. */
   env = { HONGYAN_GROUPS_SAMPLE: 'false', HONGYAN_SESSIONS_HELLO_TIMEOUT: String(KEEP_ALIVE) };
 
-  /** @param {string[]} [flags] additional arguments of `hongyan` */
-  static async start(flags = []) {
+  /** @param {string[]} [flags] additional arguments of `hongyan` @param {string} [program] */
+  static async start(flags = [], program = binary) {
     const server = new Server();
+    server.#program = program;
     server.#folder = await mkdtemp(join(tmpdir(), 'hongyan-browser-'));
     server.flags = flags;
     server.port = await freePort();
@@ -38,7 +40,7 @@ export class Server extends NodeProcess {
   async up() {
     const ports = ['--listen', `127.0.0.1:${this.port}`, '--admin-listen', '127.0.0.1:0'];
     const env = { PATH: process.env.PATH, HONGYAN_LOG: process.env.HONGYAN_LOG ?? 'warn', ...this.env };
-    this.launch(binary, [...ports, '--data', 'data', ...this.flags], { cwd: this.#folder, env });
+    this.launch(this.#program, [...ports, '--data', 'data', ...this.flags], { cwd: this.#folder, env });
     await this.started(() => this.log.includes('is ready'));
   }
 
@@ -56,7 +58,7 @@ export class Server extends NodeProcess {
   /** Runs a command for this server, and returns its output. @param {...string} words */
   command(...words) {
     const flags = ['--listen', `127.0.0.1:${this.port}`, '--data', 'data'];
-    return execFileSync(binary, [...words, ...flags], { cwd: this.#folder, env: { PATH: process.env.PATH }, encoding: 'utf8', stdio: 'pipe' }).trim();
+    return execFileSync(this.#program, [...words, ...flags], { cwd: this.#folder, env: { PATH: process.env.PATH }, encoding: 'utf8', stdio: 'pipe' }).trim();
   }
 
   /**

@@ -56,7 +56,8 @@ export function rowValues(ui, store, c) {
     direction: directionOf(text, message ? mentionsIn(ui, message, text, people) : []),
     progress: failed ? /** @type {const} */ ('failed') : ownProgress,
     time: time ? listTime(time, Date.now(), texts.locale, { yesterday: t('yesterday') }) : '',
-    fullTime: time ? fullTime(time, texts.locale) : '',
+    at: time,
+    zone: new Date(time).getTimezoneOffset(), // in which `at` is shown
   };
 }
 
@@ -94,7 +95,7 @@ function openButton(ui, values, actions) {
     isOnline && spoken(t('online')),
     values.isBlocked && sign('block', t('blocked')),
     values.isMuted && sign('mute', t('muted')),
-    h('time', { class: 'chat-time', title: values.fullTime }, values.time),
+    h('time', { class: 'chat-time', title: values.at ? fullTime(values.at, ui.texts.locale) : '' }, values.time),
   );
   const about = peer.about && h('span', { class: 'chat-about' }, peer.about);
   const pin = values.isPinned && sign('pushpin', t('pinned'));
