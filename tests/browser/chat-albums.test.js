@@ -137,3 +137,55 @@ describe('a thumbnail', () => {
     await until(async () => String(await sizes()) === '320x240,320x240,320x240,170x340', 'the sizes');
   });
 });
+
+describe('a selection', () => {
+  for (const [name, device] of [
+    ['Fay', undefined],
+    ['Gil', { ...PHONE, colorScheme: 'dark' }],
+  ]) {
+    it(`is made, forwarded and deleted ${device ? 'on a phone' : 'at a desk'}`, async (t) => {
+      const [user, cal, id] = [await Person.login(name, device), await connect(t, 'cal'), name.toLowerCase()];
+      const { page } = user;
+      const bar = page.getByRole('group', { name: 'Message actions' });
+      const hasCount = (n) => bar.getByText(`${n} selected`).waitFor();
+      await say('cal', id, 'one');
+      await say('cal', id, 'two');
+      for (const size of [80, 90])
+        await publish('cal', id, 'RC:ImgMsg', { content: await thumbnail(page, size, size) });
+      await user.open('Cal');
+      await user.say('three');
+
+      await act(user.message('three'), 'Select');
+      await hasCount(1);
+      await page.keyboard.press('Shift+ArrowUp');
+      await hasCount(3);
+      await page.keyboard.press('Shift+ArrowDown');
+      await hasCount(1);
+      await page.keyboard.press('Space');
+      await hasCount(0);
+      await page.keyboard.press('Escape');
+      await page.locator('#input').waitFor();
+
+      await act(user.message('one'), 'Select');
+      await hasCount(1);
+      await page.locator('.album')[device ? 'tap' : 'click']();
+      await page.getByRole('checkbox', { name: 'Cal: 2 photos', checked: true }).waitFor();
+      await inspect(user, `selection-${name}`);
+      await bar.getByRole('button', { name: 'Forward' }).click();
+      const copies = await forwardToCal(user, cal, 3);
+      assert.deepEqual(
+        copies.map(({ type }) => type),
+        ['RC:TxtMsg', 'RC:ImgMsg', 'RC:ImgMsg'],
+      );
+
+      await act(user.message('two'), 'Select');
+      await hasCount(1);
+      await user.message('three').click({ modifiers: ['Shift'] });
+      await hasCount(4);
+      await bar.getByRole('button', { name: 'Delete for me' }).click();
+      await page.getByRole('dialog').getByRole('button', { name: 'Delete' }).click();
+      for (const text of ['two', 'three']) await user.message(text).waitFor({ state: 'detached' });
+      assert.equal(await page.getByRole('checkbox').count(), 0);
+    });
+  }
+});

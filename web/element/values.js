@@ -43,6 +43,7 @@ const FEATURES = [
   'reactions',
   'recall',
   'delete',
+  'select',
   'sound',
   'notifications',
   'calls',

@@ -25,6 +25,7 @@ const SCREENS = {
   conversation: [['#back:visible, #tab-chats:visible', HIKE], '.bar'],
   messages: [['#pill'], '#pill[hidden] >> xpath=..'],
   'message menu': [['.theirs .message-more >> nth=-1'], '.menu-emoji'],
+  selection: [['.theirs .message-more >> nth=-1', entry('check')], '.message-check'],
   options: [['#options'], '.menu'],
   search: [['#options', entry('search')], '.filters'],
   gallery: [['#options', entry('image')], '.gallery button'],
@@ -43,7 +44,7 @@ const SCREENS = {
  */
 export async function* tour(person, names = Object.keys(SCREENS)) {
   const { page } = person;
-  const layers = page.locator('dialog, .menu, .emoji:visible');
+  const layers = page.locator('dialog, .menu, .emoji:visible, .selection-bar:visible');
 
   for (const name of names) {
     const [clicks, shown] = SCREENS[name];
