@@ -6,12 +6,12 @@
 import { isFailure } from './base/errors.js';
 import { fullName } from './format.js';
 import { keyOf, KIND, parseKey } from './model/conversation.js';
+import { hasCard, hasInfo } from './model/details.js';
 import { EVERYBODY, matching } from './model/mentions.js';
 import { canWrite } from './model/permission.js';
 import { parts } from './parts.js';
 import { explainOutside } from './chat/rooms.js';
 import { confirm } from './view/dialogs.js';
-import { hasCard, hasInfo } from './view/header.js';
 import { siteActions } from './view/menu.js';
 
 /** @typedef {import('./model/types.js').Conversation} Conversation */

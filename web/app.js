@@ -10,7 +10,7 @@ import { code, isPassing } from './base/errors.js';
 import { Texts } from './language/language.js';
 import { countText, parseKey } from './model/conversation.js';
 import { rememberLanguage, wantedTags } from './page/language.js';
-import { parts } from './parts.js';
+import { fetchPart, parts } from './parts.js';
 import { watchInvitations } from './service/invitations.js';
 import {
   devLogin, devUsers, fetchMode, home, keepingOf, lastName, leaveNotice, outlasts, rememberName, removeLogin, saveLogin, savedLogin, scoped, takeNotice,
@@ -231,9 +231,10 @@ async function showChat(own, account) {
     forgetOther(account);
     saveLogin(Object.assign(account, { user: who.user }));
   }, () => {});
-  const { Page } = await parts.page();
+  const { Page, panes } = await loadChat();
   page = new Page(ui, own, {
     connected,
+    panes,
     user,
     keeping: keepingOf(account),
     notifying: { worker: WORKER, scope: scoped('') },
@@ -256,6 +257,14 @@ async function showChat(own, account) {
   isStarted = true;
   started();
   followJoinLink();
+}
+
+/** The page needs both panes, because it opens the last conversation again. */
+async function loadChat() {
+  fetchPart('list');
+  fetchPart('conversation');
+  const { Page, loadPanes } = await parts.page();
+  return { Page, panes: await loadPanes(['list', 'conversation']) };
 }
 
 /** Shows the preview of the group to which the address has led. Before the login, the link waits. */
@@ -361,7 +370,7 @@ async function logOut(error = '') {
 }
 
 async function begin() {
-  if (savedLogin()) parts.page().catch(() => {}); // while the language is on its way
+  if (savedLogin()) loadChat().catch(() => {}); // while the language is on its way
   try {
     await texts.use(wantedTags());
   } catch {
@@ -428,7 +437,7 @@ async function start() {
   addEventListener('pageshow', ({ persisted }) => persisted && !current && location.reload());
   await begin();
   // After the login or the chats, because these compete with them for the line.
-  await parts.page().catch(() => {});
+  await loadChat().catch(() => {});
   await keepOffline().catch(() => {});
 }
 

@@ -9,6 +9,8 @@
 export const parts = {
   page: () => import('./chat/assembly.js'),
   element: () => import('./element/interface.js'),
+  list: () => import('./chat/list-pane.js'),
+  conversation: () => import('./chat/conversation-pane.js'),
   dialogs: () => import('./view/rare-dialogs.js'),
   search: () => import('./view/search.js'),
   pictures: () => import('./view/media/gallery.js'),
@@ -21,3 +23,13 @@ export const parts = {
   call: () => import('./view/call/index.js'),
   devices: () => import('./view/devices.js'),
 };
+
+/**
+ * Fetches a part together with the one that will load it, which saves a round trip. That load reports a failure.
+ * crates/assets replaces the call of the part with the request for its file.
+ *
+ * @param {keyof typeof parts} name
+ */
+export function fetchPart(name) {
+  parts[name]().catch(() => {});
+}

@@ -23,7 +23,17 @@ const FILES = IS_EMBED
   ? ['embed.js', 'embed/boot.js', 'embed/page.css']
   : ['app.js', 'preload.js', 'page.css', 'logo.svg'];
 /** The parts of parts.js that the page can use without a network. */
-const PARTS = [IS_EMBED ? 'element' : 'page', 'contacts', 'dialogs', 'pictures', 'attachments', 'emoji', 'recorder'];
+const PARTS = [
+  IS_EMBED ? 'element' : 'page',
+  'list',
+  'conversation',
+  'contacts',
+  'dialogs',
+  'pictures',
+  'attachments',
+  'emoji',
+  'recorder',
+];
 /** The files of the languages. The worker keeps those that the page has used, and English in place of the others. */
 const LANGUAGE_FILE = /sdk\/chat\/texts\/[\w-]+\.js$/;
 const ENGLISH = 'sdk/chat/texts/en.js';

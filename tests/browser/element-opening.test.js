@@ -30,6 +30,19 @@ function recordSockets() {
 
 const visit = (t, element) => Visitor.of(t, element, { head: `<script>(${recordSockets})()</script>` });
 
+/** Returns a function that tells which panes have views in the scripts that have arrived since this call. */
+function recordModules(page) {
+  const scripts = [];
+  page.on('response', (response) => response.url().includes('/sdk/chat') && scripts.push(response.text()));
+  return async () => {
+    const code = (await Promise.all(scripts)).join('');
+    return {
+      list: /^modules\['web\/view\/list\/(index|row)\.js'\] /m.test(code),
+      conversation: /^modules\['web\/view\/(thread|composer|thread\/bubble)\.js'\] /m.test(code),
+    };
+  };
+}
+
 function untilMessage(visitor, words) {
   return until(async () => JSON.stringify(await visitor.events('message')).includes(words), `the message "${words}"`);
 }
@@ -96,6 +109,52 @@ describe('the opening of the element', () => {
       await visitor.leave();
     });
   }
+
+  it('draws the list without the code of a conversation, and tries that until a click can use it', async (t) => {
+    const token = await Person.server.token('fay');
+    await say('bo', 'fay', 'in the list');
+    const visitor = await Visitor.of(t, '<hongyan-chat hidden></hongyan-chat>', { expected: [/ERR_FAILED/] });
+    const { page } = visitor;
+    const modules = recordModules(page);
+    let isReachable = false;
+    await page.route(/\/conversation\.js/, (route) => (isReachable ? route.continue() : route.abort()));
+    const background = page.waitForRequest(/\/conversation\.js/);
+    await visitor.run((chat, token) => Object.assign(chat, { token, hidden: false }), token);
+
+    const row = page.locator('.chat-item', { hasText: 'in the list' });
+    await Promise.all([row.waitFor(), background]);
+    assert.deepEqual(await modules(), { list: true, conversation: false });
+
+    // The notice disappears after some seconds.
+    await visitor.run((chat) => {
+      const toast = chat.shadowRoot.querySelector('.toast');
+      new MutationObserver(() => (window.notice ||= toast.textContent)).observe(toast, { childList: true });
+    });
+    await row.click();
+    assert.equal(await until(() => page.evaluate('window.notice'), 'the notice'), 'Could not load the chat.');
+    isReachable = true;
+    await visitor.message('in the list').waitFor();
+    await page.locator('#input:focus').waitFor();
+    await visitor.leave();
+  });
+
+  it('requests the code of its only conversation with the chat, and that of the list when it shows one', async (t) => {
+    const token = await Person.server.token('gil');
+    await say('bo', 'gil', 'alone');
+    const visitor = await visit(t, '<hongyan-chat with="bo" hidden></hongyan-chat>');
+    const { page } = visitor;
+    const modules = recordModules(page);
+    const pane = page.waitForRequest(/\/conversation\.js/);
+    await page.route('**/chat/element.js', (route) => pane.then(() => route.continue()));
+    await visitor.run((chat, token) => Object.assign(chat, { token, hidden: false }), token);
+
+    await visitor.message('alone').waitFor();
+    assert.deepEqual(await modules(), { list: false, conversation: true });
+
+    await visitor.run((chat) => chat.removeAttribute('with'));
+    await page.locator('.chat-item', { hasText: 'alone' }).waitFor();
+    await visitor.leave();
+  });
 
   it('shows a message that has arrived after the answers before it marks it as read', async (t) => {
     const { visitor, releaseCode } = await connectWithoutCode(t, 'ed', 'with="bo"');

@@ -25,8 +25,8 @@ describe('the language of the element', () => {
       await Person.server.token('lena'),
     );
     const requested = () => held.map((route) => route.request().url().split('/sdk/chat/')[1]).sort();
-    await until(() => held.length >= 2, 'two requests, although none has been answered');
-    assert.deepEqual(requested(), ['element.js', 'texts/de.js']);
+    await until(() => held.length >= 3, 'three requests, although none has been answered');
+    assert.deepEqual(requested(), ['element.js', 'list.js', 'texts/de.js']);
     await Promise.all(held.map((route) => route.continue()));
     await page.getByText('Noch keine Chats').waitFor();
     assert.deepEqual(

@@ -31,14 +31,15 @@ import { player } from '../view/media/player.js';
 import { followPersonLinks } from '../view/person-link.js';
 import { SettingsView } from '../view/settings.js';
 import { ContactsLoader } from './contacts-loader.js';
-import { conversationPane } from './conversation-pane.js';
 import { Drawing } from './drawing.js';
 import { Features } from './features.js';
 import { frame } from './frame.js';
-import { listPane } from './list-pane.js';
 import { Navigation } from './navigation.js';
+import { Panes } from './panes.js';
 import { Reading } from './reading.js';
 import { leaveWhenSent } from './rooms.js';
+
+export { loadPanes } from './panes.js';
 
 /**
  * The members of a `Page` that a module may use. Only the hosts get all of it.
@@ -48,7 +49,7 @@ import { leaveWhenSent } from './rooms.js';
  */
 
 /**
- * The views that exist once the chat is shown.
+ * The views that exist once the chat is shown, and their pane is loaded.
  *
  * @typedef {object} Views
  * @property {import('../view/list/index.js').ListView} [list]
@@ -115,6 +116,7 @@ export class Page {
     });
 
     this.drawing = new Drawing(this);
+    this.panes = new Panes(this, host.panes);
     this.navigation = new Navigation(this);
     this.reading = new Reading(this);
     this.actions = new Actions(this);
@@ -215,16 +217,16 @@ export class Page {
     store.notify();
     this.drawing.flush();
     navigation.openWanted();
+    this.#loadPanes();
 
     this.client.pending().then((messages) => messages.forEach((message) => this.chat.sending.follow(message)));
     this.queue.start([this.unconfirmed, this.uploads]);
   }
 
   #createViews() {
-    const { ui, host, views } = this;
+    const { ui, host, views, panes } = this;
     const drawFrame = frame(this);
-    const drawList = listPane(this);
-    const drawConversation = conversationPane(this);
+    panes.start();
     views.settings = new SettingsView(ui, this.alerts, this.profile, host.showDevices, () =>
       this.features.menuEntries('settings', undefined),
     );
@@ -232,11 +234,17 @@ export class Page {
     this.drawing.start((changed) => {
       drawFrame();
       for (const feature of this.features.all) feature.draw?.();
-      drawConversation(changed);
+      panes.draw('conversation', changed);
       this.reading.read(); // before the list, whose count of a message that is read at once would flash
-      drawList(changed);
+      panes.draw('list', changed);
       this.#reportUnread();
     });
+  }
+
+  /** A list also gets the conversation, so that the first click needs no network. */
+  #loadPanes() {
+    this.panes.need(this.store.only ? 'conversation' : 'list');
+    this.panes.prepare('conversation');
   }
 
   /** Brings the notifications and the host's counter up to date. */
@@ -277,6 +285,7 @@ export class Page {
 
     if (parseKey(old).kind === KIND.room) leaveWhenSent(this, old);
     this.ui.closeAll();
+    this.#loadPanes();
     navigation.leave();
     if (navigation.wanted === old) navigation.wanted = '';
     this.#load();
@@ -295,6 +304,7 @@ export class Page {
   stop() {
     this.#isStopped = true;
     this.memory.stop();
+    this.panes.stop();
     for (const feature of this.features.all) feature.stop?.();
     for (const service of [this.sync, this.presence, this.changes, this.uploads, this.chat, this.rooms]) service.stop();
     this.queue.stop(); // after the uploads, which store their last state

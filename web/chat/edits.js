@@ -61,7 +61,7 @@ export function sendEdit({ store, memory, unconfirmed }, message, typed, content
  */
 export function returnEdit({ store, views: { composer }, memory, actions }, message, typed) {
   const { key, draft } = actions.conversation(keyOf(message.kind, message.target));
-  const isOpen = store.open === key;
+  const isOpen = store.open === key && composer !== undefined;
   const isFieldTaken = isOpen && composer?.isEditing;
 
   if (typed.options?.to || isFieldTaken) {

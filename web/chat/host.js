@@ -9,6 +9,7 @@
  * @property {Promise<{user: string, name: string, portrait: string}>} connected rejects if the server refuses the token
  * @property {string} [user] whose snapshot is shown until then
  * @property {{take: (frame: any) => Promise<any> | undefined, drop: () => void}} [prefetch] answers that the host has requested in advance
+ * @property {import('./panes.js').PaneCode} panes those of the first screen
  * @property {import('../service/stored.js').Keeping} keeping
  * @property {import('../service/alerts.js').Notifying} notifying
  * @property {string} logo its address, or ''

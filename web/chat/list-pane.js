@@ -10,8 +10,12 @@ import { ListView } from '../view/list/index.js';
 import { preloadNear } from '../view/preload.js';
 
 /**
- * @param {import('./assembly.js').Needs<'ui' | 'store' | 'views' | 'navigation' | 'actions' | 'chat' | 'search'
- *   | 'contacts'>} needs
+ * @typedef {import('./assembly.js').Needs<'ui' | 'store' | 'views' | 'navigation' | 'actions' | 'chat' | 'search'
+ *   | 'contacts'>} Needs
+ */
+
+/**
+ * @param {Needs} needs
  * @returns {(changed: import('./drawing.js').Changed) => void}
  */
 export function listPane({ ui, store, views, navigation, actions, chat, search, contacts }) {

@@ -14,14 +14,15 @@ export class Navigation extends EventTarget {
   /** The conversation of a tapped notification, until it is open. */
   #notified = '';
 
-  /** @param {import('./assembly.js').Needs<'ui' | 'store' | 'root' | 'views' | 'drawing' | 'chat' | 'memory'>} needs */
-  constructor({ ui, store, root, views, drawing, chat, memory }) {
+  /** @param {import('./assembly.js').Needs<'ui' | 'store' | 'root' | 'views' | 'drawing' | 'panes' | 'chat' | 'memory'>} needs */
+  constructor({ ui, store, root, views, drawing, panes, chat, memory }) {
     super();
     this.ui = ui;
     this.store = store;
     this.root = root;
     this.views = views;
     this.drawing = drawing;
+    this.panes = panes;
     this.chat = chat;
     this.memory = memory;
   }
@@ -33,7 +34,7 @@ export class Navigation extends EventTarget {
    * @param {boolean} [searching] keep the results in the list
    */
   open(key, focus = 'log', searching = false) {
-    const { ui, store, views, chat, memory } = this;
+    const { store, views, panes, chat, memory } = this;
     const c = store.conversations.get(key);
     if (!c) return;
 
@@ -48,7 +49,15 @@ export class Navigation extends EventTarget {
     if (!store.only) memory.setOpen(key);
     this.#showScreen('thread');
 
-    if (focus === 'field' && !ui.narrow && c.kind !== KIND.system) views.composer?.focus();
+    const { moves } = this;
+    if (panes.has('conversation')) this.#focus(c.kind, focus);
+    else panes.need('conversation').then(() => moves === this.moves && this.#focus(c.kind, focus));
+  }
+
+  /** @param {number} kind of the open conversation @param {'field' | 'log' | 'none'} focus */
+  #focus(kind, focus) {
+    const { ui, views } = this;
+    if (focus === 'field' && !ui.narrow && kind !== KIND.system) views.composer?.focus();
     else if (ui.narrow && focus !== 'none') ui.byId('log', HTMLElement).focus({ preventScroll: true });
   }
 
@@ -88,6 +97,7 @@ export class Navigation extends EventTarget {
   show(id, gone) {
     const { history } = this.chat;
     const showing = history.currentId(id).then(async (current) => {
+      await this.panes.need('conversation');
       const result = await history.reach(current);
       if (result === 'found') this.views.thread?.show(current);
       else if (result === 'gone') this.ui.toast(gone);

@@ -7,7 +7,7 @@
 
 import { code, errorOf } from '../base/errors.js';
 import { keyOf } from '../model/conversation.js';
-import { parts } from '../parts.js';
+import { fetchPart, parts } from '../parts.js';
 import { addressOf } from './address.js';
 import { disabledIn, joinPageOf, languagesOf } from './attributes.js';
 import { addStyle } from './shell.js';
@@ -74,6 +74,20 @@ export class ChatLoader {
     else if (!run.fault) this.#reportFault(run, 'load_failed', e);
   }
 
+  /** Requests the code before there is a session. `load` reports a failure. */
+  prepare() {
+    this.#loadCode().catch(() => {});
+  }
+
+  /** Loads the chat with the pane of its first screen. */
+  async #loadCode() {
+    const pane = this.#owner.only() ? 'conversation' : 'list';
+    const loading = parts.element();
+    fetchPart(pane);
+    const { Interface, style, loadPanes } = await loading;
+    return { Interface, style, panes: await loadPanes([pane]) };
+  }
+
   /** Loads and shows the chat, once. @param {Run} run @returns {Promise<void>} */
   load(run) {
     return (run.loading ??= this.#mount(run).catch((e) => {
@@ -88,7 +102,10 @@ export class ChatLoader {
    * @param {Run} run
    */
   async #mount(run) {
-    const [{ Interface, style }] = await Promise.all([parts.element(), this.#texts.isLoaded || this.#loadTexts()]);
+    const [{ Interface, style, panes }] = await Promise.all([
+      this.#loadCode(),
+      this.#texts.isLoaded || this.#loadTexts(),
+    ]);
     await this.#runs.push.settled;
     const { account, session, signal } = run;
     if (!account || signal.aborted) return;
@@ -109,6 +126,7 @@ export class ChatLoader {
       navigated: this.#owner.navigated,
       host: {
         connected: run.connected,
+        panes,
         user: isKept ? account.user : undefined,
         prefetch: run.prefetch,
         keeping: run.offline.storageFor(account, isKept),

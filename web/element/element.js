@@ -18,7 +18,6 @@ import { code, errorOf } from '../base/errors.js';
 import { Texts } from '../language/language.js';
 import { findJoinLink } from '../model/join-link.js';
 import { followAccent } from './palette.js';
-import { parts } from '../parts.js';
 import { watchInvitations } from '../service/invitations.js';
 import { Additions } from './additions.js';
 import { ADDRESS_NAMES, addressOf, keyFrom } from './address.js';
@@ -82,7 +81,7 @@ export class HongyanChat extends Additions {
   #shell = new Shell(this.attachShadow({ mode: 'open' }), {
     toggle: () => (this.#isExpanded ? this.close() : this.open().catch(() => {})),
     retry: () => this.#runs.retry(),
-    prepare: () => parts.element().catch(() => {}),
+    prepare: () => this.#loader.prepare(),
   });
 
   /** @type {Runs} */
@@ -491,6 +490,8 @@ export class HongyanChat extends Additions {
 
     const lacksId = () => !this.#only && ADDRESS_NAMES.some((name) => this.hasAttribute(name));
     this.#runs.update(this, lacksId);
+    // The code is the largest file, so it goes first and gets the connection that is open.
+    if (this.#run && !this.#run.loading && this.#isShown) this.#loader.prepare();
     if (this.isConnected) this.#loader.updateTexts();
 
     if (this.#run) this.#updateRun(this.#run);
@@ -500,7 +501,6 @@ export class HongyanChat extends Additions {
   /** Passes the attributes and properties on to the session and the chat. @param {Run} run */
   #updateRun(run) {
     run.session.link.keepPush(this.#keepsPush);
-    if (this.#isShown) parts.element().catch(() => {}); // while the session begins
     // Only the chat keeps the snapshot up to date, so a closed one is loaded for it.
     const isNeededForPush = run.who && !run.loading && this.#runs.push.needsChat(run.session.link.url);
     const needsChat = this.#isShown || run.offlineUser !== null || isNeededForPush;

@@ -44,6 +44,8 @@ import { warn } from './warn.js';
  * @property {Omit<import('../chat/host.js').Host, 'supply' | 'notifying' | 'logo'>} host
  */
 
+export { loadPanes } from '../chat/panes.js';
+
 /** @type {string} */
 export const style = sheet;
 
@@ -285,6 +287,7 @@ export class Interface {
 
     if (key !== page.store.open) this.ui.closeAll();
     page.navigation.open(page.actions.conversation(key).key, 'none');
+    await page.panes.need('conversation');
   }
 
   /** The conversation of a notification, if that is for this user. @param {unknown} payload */

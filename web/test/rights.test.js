@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
+import { hasInfo } from '../model/details.js';
 import { canWrite, slowWait } from '../model/permission.js';
 import { Rights } from '../model/rights.js';
 import { rowsOf } from '../model/rows.js';
@@ -13,7 +14,6 @@ import { Presence } from '../service/presence.js';
 import { Rooms } from '../service/rooms.js';
 import { Search } from '../service/search.js';
 import { isMedia } from '../view/composer/attachments.js';
-import { hasInfo } from '../view/header.js';
 import { actionsOf } from '../view/thread/message-menu.js';
 import { annsStore, error, FakeClient, groupMessage, message, rowActions, settle, ui } from './support/client.js';
 import { english } from './support/texts.js';

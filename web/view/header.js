@@ -3,6 +3,7 @@
  */
 
 import { KIND } from '../model/conversation.js';
+import { hasCard, hasInfo } from '../model/details.js';
 import { fill, h, setText } from './dom.js';
 import { drawer } from './draw.js';
 import { drawSubject, subjectValues } from './thread/subject.js';
@@ -83,15 +84,6 @@ function clickOf(ui, store, c, { info, hasCards, card, person }) {
   const open = members ?? (hasCards() ? card : undefined);
   return open || ui.site.hasPersonButtons ? () => person(open) : undefined;
 }
-
-/** Whether there is a dialog with members. @param {Store} store @param {Conversation} c */
-export function hasInfo({ people, rights }, c) {
-  if (c.kind === KIND.room) return rights.mayListPeople(c);
-  return people.showsMembers(c) && !people.isFormer(c) && !people.isProposed(c.key);
-}
-
-/** Whether it is with one other user. @param {Store} store @param {Conversation} c */
-export const hasCard = (store, c) => store.people.partner(c) !== '' && !store.people.isNotes(c);
 
 /** @param {Ui} ui @param {Store} store @param {Conversation} c */
 function statusText(ui, store, c) {

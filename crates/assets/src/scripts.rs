@@ -148,7 +148,7 @@ impl Sources<'_> {
                 Ok(code.replace(AFTER_LANGUAGE, "').then((file) => file.default)"))
             }
             PARTS => {
-                let mut code = self.parts.clone();
+                let mut code = self.parts.replace("parts[name]()", "importFile(name)");
                 for (name, path) in self.parts.lines().filter_map(part) {
                     code = code.replace(&format!("import('./{path}')"), &format!("importPart('{name}')"));
                 }
