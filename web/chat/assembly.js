@@ -145,8 +145,7 @@ export class Page {
       ui.dispatchEvent(new CustomEvent('recall', { detail: id }));
     });
     listen(client, 'notificationclick', ({ kind, target }) => {
-      if (target) navigation.wanted = store.conversation(kind, target).key;
-      navigation.openWanted();
+      if (target) navigation.openNotified(store.conversation(kind, target).key);
     });
   }
 
