@@ -355,6 +355,10 @@ export class Actions {
     const c = this.store.conversations.get(key);
     if (!c) return;
     if (c.kind === KIND.room) return this.#leave(c);
+    const { t } = this.ui;
+    const hasFailed = this.page.uploads.unsent(key).some(({ state }) => state === 'failed');
+    if (hasFailed && !(await confirm(this.ui, t('files.unsent'), t('list.remove')))) return;
+
     const wasOpen = this.store.open === key;
     this.page.memory.setDraft(key, '');
     this.page.uploads.discardFailed(key);

@@ -32,9 +32,10 @@ describe('voice', () => {
         () => page.evaluate("document.getElementById('record').click(), !document.getElementById('recording').hidden"),
         'the recorder is shown',
       );
+    const aSecond = () => until(async () => (await page.textContent('#record-time')) >= '0:01', 'a second is recorded');
     const record = async () => {
       await begin();
-      await until(async () => (await page.textContent('#record-time')) >= '0:01', 'a second is recorded');
+      await aSecond();
       await page.evaluate(() => ['record-send', 'record'].forEach((id) => document.getElementById(id).click())); // a double tap
       await page.locator('.message').locator('.upload').getByText('Sending').waitFor();
       assert.equal(await page.evaluate(isListening), false);
@@ -67,22 +68,27 @@ describe('voice', () => {
     await record();
     await inspect(gus, 'voice-sending-phone');
     await begin();
+    await aSecond();
     await page.locator('#back').tap();
     await holds(page, `!${isListening}`);
     await page.evaluate('release()');
     await received(1);
 
     await gus.open('hal');
+    await page.locator('.message').getByText('The recording was interrupted').waitFor();
+    await page.locator('.message').getByRole('button', { name: 'Try again' }).click();
+    await received(2);
+
     await page.context().setOffline(true);
     await page.locator('#banner-text').getByText('when you are back online').waitFor();
     await record();
     await page.context().setOffline(false);
-    await received(2);
+    await received(3);
 
     await page.evaluate(() => void (window.fetch = () => new Promise(() => {})));
     await record();
     await page.reload();
-    await received(3);
+    await received(4);
     await gus.leave();
   });
 });

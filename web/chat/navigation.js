@@ -118,7 +118,7 @@ export class Navigation extends EventTarget {
   /** Closes the conversation, even if it is the only one. */
   leave() {
     this.#move();
-    this.views.composer?.discardRecording();
+    this.views.composer?.interruptRecording();
     this.memory.setOpen('');
     this.store.setOpen('');
     this.#showScreen('list');

@@ -311,7 +311,7 @@ export class Interface {
   /** The chat is closed, or a notice has replaced it. It must neither record nor play unseen. Live streams go on. */
   hide() {
     this.ui.closeMenu?.();
-    this.page.views.composer?.discardRecording();
+    this.page.views.composer?.interruptRecording();
     player(this.ui).stop();
     for (const video of this.ui.frame.querySelectorAll('video')) if (!video.srcObject) video.pause();
   }
