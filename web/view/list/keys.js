@@ -30,7 +30,11 @@ export class ListKeys {
     const { focused } = this.ui;
     const stop =
       buttons.find((b) => b === focused) ?? buttons.find((b) => b.hasAttribute('aria-current')) ?? buttons[0];
-    for (const button of buttons) button.tabIndex = button === stop ? 0 : -1;
+    for (const button of buttons) {
+      // Even a write of the same value takes time, and a list can have thousands of rows.
+      const tabIndex = button === stop ? 0 : -1;
+      if (button.tabIndex !== tabIndex) button.tabIndex = tabIndex;
+    }
   }
 
   /** @param {string} [key] default: the row with the tab stop */
