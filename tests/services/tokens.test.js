@@ -183,16 +183,16 @@ site.test(
   },
 );
 
-site.test('a visitor who is connected has the name of the token, for those who may look it up', PUBLIC, async (app) => {
+site.test('a look-up of names does not tell whether a visitor is connected', PUBLIC, async (app) => {
   await app.createRoom('show');
   const guest = await app.scoped('guest', { guest: true, rooms: { show: 'write' } }, { name: 'Gus' });
   const moderator = await app.scoped('mod', { rooms: { show: 'moderate' } }, { name: 'Mo' });
   for (const one of [guest, moderator]) await one.enter('show');
   await moderator.ok({ t: 'room_info', target: 'show', limit: 10 });
 
+  assert.deepEqual(await moderator.names(['guest']), []);
+  await guest.say(SHOW, 'hello');
   assert.deepEqual(await moderator.names(['guest']), ['Gus']);
-  assert.deepEqual(await guest.names(['mod']), []);
-  assert.equal(await isRegistered(app, 'guest'), false);
 });
 
 site.test('a name has the time of its token, so that an old token undoes no renaming', {}, async (app) => {

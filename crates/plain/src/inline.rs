@@ -2,8 +2,12 @@
 //!
 //! The result is a list of pieces of the text. An opening mark is a piece, which is emptied when it is
 //! closed. So a mark that is never closed stays.
+//!
+//! Any user can send a text of nothing but opening marks. Each search for the end of a mark therefore consumes
+//! what it has passed, stops at the next marks of its kind, or is remembered.
 
 use crate::marks::{Sides, first};
+use std::collections::HashMap;
 
 /// Most marks that can be open at once. Further ones stay text.
 const MAX_OPEN: usize = 12;
@@ -24,13 +28,14 @@ pub(crate) const FORMULAS: [(&str, &str, usize); 4] =
     [("$$", "$$", 2_000), ("\\[", "\\]", 500), ("\\begin{", "\\end{", 2_000), ("\\(", "\\)", 200)];
 
 pub(crate) fn without_marks(text: &str) -> String {
-    let mut reader = Reader { text, at: 0, pieces: Vec::new(), open: Vec::new() };
+    let mut reader = Reader { text, last_ticks: ticks_in(text).collect(), ..Reader::default() };
     while let Some(next) = reader.rest().chars().next() {
         reader.read(next);
     }
     reader.pieces.concat()
 }
 
+#[derive(Default)]
 struct Reader<'a> {
     text: &'a str,
     /// The end of what has been read.
@@ -38,6 +43,10 @@ struct Reader<'a> {
     pieces: Vec<&'a str>,
     /// The indexes of the pieces that are open marks. The innermost is last.
     open: Vec<usize>,
+    /// Where the last run of backticks of each length begins.
+    last_ticks: HashMap<usize, usize>,
+    /// Where each closing mark of formulas was last found. `None` if the text has no more of them.
+    closers: HashMap<&'a str, Option<usize>>,
 }
 
 impl<'a> Reader<'a> {
@@ -53,7 +62,7 @@ impl<'a> Reader<'a> {
     fn read(&mut self, next: char) {
         let rest = self.rest();
         match next {
-            '$' | '\\' if let Some(formula) = formula(rest) => self.keep(formula.len()),
+            '$' | '\\' if let Some(formula) = self.formula() => self.keep(formula.len()),
             '\\' if rest[1..].starts_with(|c: char| c.is_ascii_punctuation()) => self.escape(),
             '`' => self.code(run(rest, next)),
             '*' | '_' | '~' => self.emphasis(run(rest, next)),
@@ -94,21 +103,30 @@ impl<'a> Reader<'a> {
 
     fn code(&mut self, ticks: &str) {
         let inside = &self.rest()[ticks.len()..];
-        let mut end = 0;
-        loop {
-            let Some(distance) = inside[end..].find('`') else { return self.keep(ticks.len()) };
-            end += distance;
-            let closing = run(&inside[end..], '`');
-            if closing == ticks {
-                break;
-            }
-            end += closing.len();
-        }
+        let is_closed = self.last_ticks.get(&ticks.len()).is_some_and(|last| *last > self.at);
+        let closer = is_closed.then(|| ticks_in(inside).find(|(length, _)| *length == ticks.len()));
+        let Some((_, end)) = closer.flatten() else { return self.keep(ticks.len()) };
 
         let code = &inside[..end];
         let unpadded = code.strip_prefix(' ').and_then(|code| code.strip_suffix(' '));
         self.pieces.push(unpadded.filter(|code| !code.trim().is_empty()).unwrap_or(code));
         self.at += end + 2 * ticks.len();
+    }
+
+    /// The formula with which the rest begins.
+    fn formula(&mut self) -> Option<&'a str> {
+        let (text, rest) = (self.text, self.rest());
+        let (open, close, limit) =
+            FORMULAS.into_iter().find(|(open, ..)| rest.starts_with(open)).unwrap_or(("$", "$", 200));
+        let start = text.len() - rest.strip_prefix(open)?.len();
+
+        let closer = self.closers.entry(close).or_insert(Some(0));
+        if closer.is_some_and(|at| at < start) {
+            *closer = find(&text[start..], |ahead| ahead.starts_with(close)).map(|distance| start + distance);
+        }
+        let inner = &text[start..(*closer)?];
+        let (whole, after) = rest.split_at(open.len() + inner.len() + close.len());
+        (has_at_most(inner, limit) && is_formula(open, inner, after)).then_some(whole)
     }
 
     fn begin(&mut self, bytes: usize) {
@@ -168,14 +186,34 @@ pub(crate) fn run(text: &str, character: char) -> &str {
     &text[..text.len() - text.trim_start_matches(character).len()]
 }
 
-/// The formula with which a text begins. Amounts such as `$5 or $10` are none, and neither is `\[1\]`.
-fn formula(text: &str) -> Option<&str> {
-    let (open, close, limit) =
-        FORMULAS.into_iter().find(|(open, ..)| text.starts_with(open)).unwrap_or(("$", "$", 200));
-    let (inner, _) = first(text.strip_prefix(open)?, limit + close.len()).split_once(close)?;
-    let (whole, after) = text.split_at(open.len() + inner.len() + close.len());
+/// The first position at which the rest of a text meets a condition. All searches ahead use it, so that tests can
+/// count their steps.
+fn find(text: &str, mut is_end: impl FnMut(&str) -> bool) -> Option<usize> {
+    text.char_indices().map(|(at, _)| at).find(|at| {
+        #[cfg(test)]
+        tests::STEPS.set(tests::STEPS.get() + 1);
+        is_end(&text[*at..])
+    })
+}
 
-    let is_formula = match open {
+/// The length and the position of each run of backticks.
+fn ticks_in(text: &str) -> impl Iterator<Item = (usize, usize)> {
+    let mut end = 0;
+    std::iter::from_fn(move || {
+        let start = end + find(&text[end..], |ahead| ahead.starts_with('`'))?;
+        end = start + run(&text[start..], '`').len();
+        Some((end - start, start))
+    })
+}
+
+fn has_at_most(text: &str, characters: usize) -> bool {
+    text.len() <= 4 * characters && text.chars().count() <= characters
+}
+
+/// Whether the text between two marks is a formula. Amounts such as `$5 or $10` are none, and neither is `\[1\]`.
+fn is_formula(open: &str, inner: &str, after: &str) -> bool {
+    match open {
+        _ if inner.is_empty() => false,
         "$" if inner.contains('\n') => false,
         "$" if inner.starts_with(' ') => inner.ends_with(' ') && inner.contains(['\\', '^']),
         "$" => {
@@ -190,8 +228,7 @@ fn formula(text: &str) -> Option<&str> {
         "$$" => !inner.contains('$'),
         "\\[" => !inner.chars().all(|c| c.is_alphanumeric() || " ,.".contains(c)),
         _ => true,
-    };
-    (is_formula && !inner.is_empty()).then_some(whole)
+    }
 }
 
 fn is_web_address(text: &str) -> bool {
@@ -206,30 +243,55 @@ fn address(text: &str) -> Option<&str> {
     }
 
     let mut brackets = 0;
-    let end = text.char_indices().position(|(at, c)| {
-        brackets += i32::from("([{".contains(c)) - i32::from(")]}".contains(c));
-        let is_double_mark = text[at..].starts_with("**") || text[at..].starts_with("~~");
-        !c.is_ascii_graphic() || "<>\"`".contains(c) || brackets < 0 || is_double_mark
+    let end = find(text, |ahead| {
+        brackets += i32::from(ahead.starts_with(['(', '[', '{'])) - i32::from(ahead.starts_with([')', ']', '}']));
+        let is_double_mark = ahead.starts_with("**") || ahead.starts_with("~~");
+        ahead.starts_with(|c: char| !c.is_ascii_graphic() || "<>\"`".contains(c)) || brackets < 0 || is_double_mark
     });
     Some(text[..end.unwrap_or(text.len())].trim_end_matches(|c| ".,;:!?'([{*_~".contains(c)))
 }
 
 /// The web address in the `(address "title")` with which a text begins, and the length of the whole.
 fn target(text: &str) -> Option<(&str, usize)> {
-    let text = first(text.strip_prefix('(')?, MAX_TARGET_CHARS);
-    let inside = text.trim_start_matches(' ');
+    let inside = text.strip_prefix('(')?.trim_start_matches(' ');
     let (address, rest) = if let Some(enclosed) = inside.strip_prefix('<') {
-        enclosed.split_once('>')?
+        let (address, rest) = enclosed.split_at(find(enclosed, |ahead| ahead.starts_with(['<', '>']))?);
+        (address, rest.strip_prefix('>')?)
     } else {
         let mut brackets = 0;
-        inside.split_at(inside.find(|c: char| {
-            brackets += i32::from(c == '(') - i32::from(c == ')');
-            c.is_whitespace() || "<>".contains(c) || !(0..=2).contains(&brackets)
+        inside.split_at(find(inside, |ahead| {
+            brackets += i32::from(ahead.starts_with('(')) - i32::from(ahead.starts_with(')'));
+            ahead.starts_with(|c: char| c.is_whitespace() || c == '<' || c == '>') || !(0..=2).contains(&brackets)
         })?)
     };
 
-    let rest = rest.trim_start_matches(' ');
-    let after_title = ['"', '\''].into_iter().find_map(|quote| rest.strip_prefix(quote)?.split_once(quote));
-    let rest = after_title.map_or(rest, |(_, rest)| rest).trim_start_matches(' ').strip_prefix(')')?;
-    is_web_address(address).then_some((address, 1 + text.len() - rest.len()))
+    let mut rest = rest.trim_start_matches(' ');
+    if let Some((quote @ ("\"" | "'"), title)) = rest.split_at_checked(1) {
+        rest = &title[find(title, |ahead| ahead.starts_with(quote))? + 1..];
+    }
+    let length = text.len() - rest.trim_start_matches(' ').strip_prefix(')')?.len();
+    (is_web_address(address) && has_at_most(&text[..length], MAX_TARGET_CHARS)).then_some((address, length))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::cell::Cell;
+
+    thread_local! {
+        pub(super) static STEPS: Cell<usize> = const { Cell::new(0) };
+    }
+
+    #[test]
+    fn marks_that_are_never_closed_cost_a_few_steps_for_each_byte() {
+        let marks = ["$", "$$a$", "$ a", "\\(", "\\[", "\\begin{", "[](", "[](<", "[](a \"", "[](()", "<http://a"];
+        let mut texts = marks.map(|mark| mark.repeat(1_000)).to_vec();
+        texts.push((2..100).map(|length| "`".repeat(length) + " ").collect::<String>() + &"` ".repeat(2_000));
+
+        for text in texts {
+            STEPS.set(0);
+            without_marks(&text);
+            assert!(STEPS.get() <= 6 * text.len(), "{} steps for {}", STEPS.get(), first(&text, 20));
+        }
+    }
 }

@@ -21,7 +21,14 @@ pub const FIELD: &str = "plainText";
 /// as Markdown.
 #[must_use]
 pub fn text(message: &Message, content: &Content) -> Option<String> {
-    text_of(&message.class, message.is_streamed(), content.json())
+    beginning(message, content, usize::MAX)
+}
+
+/// Like [`text`], but reads only the first bytes of the Markdown.
+#[must_use]
+pub fn beginning(message: &Message, content: &Content, bytes: usize) -> Option<String> {
+    let markdown = markdown_of(&message.class, message.is_streamed(), content.json())?;
+    Some(blocks::plain_form(&markdown[..markdown.floor_char_boundary(bytes)]))
 }
 
 /// Adds the plain form, if there is one, to the JSON object of a message.
@@ -31,14 +38,15 @@ pub fn add_to(fields: &mut Value, message: &Message, content: &Content) {
     }
 }
 
-fn text_of(class: &str, is_streamed: bool, json: &[u8]) -> Option<String> {
+fn markdown_of(class: &str, is_streamed: bool, json: &[u8]) -> Option<String> {
     let is_stream_class = match class {
         "RC:StreamMsg" => true,
         "RC:TxtMsg" | "RC:ReferenceMsg" => false,
         _ => return None,
     };
-    // Ordinary texts are not parsed.
-    if !is_stream_class && !is_streamed && !str::from_utf8(json).ok()?.contains("markdown") {
+    // Ordinary texts are not parsed. JSON can also spell the letters of the format with escapes.
+    let names_format = |json: &str| ["markdown", "\\u006", "\\u007"].iter().any(|sign| json.contains(sign));
+    if !is_stream_class && !is_streamed && !str::from_utf8(json).is_ok_and(names_format) {
         return None;
     }
 
@@ -55,7 +63,7 @@ fn text_of(class: &str, is_streamed: bool, json: &[u8]) -> Option<String> {
         "" => is_streamed,
         format => format == "markdown",
     };
-    is_markdown.then(|| blocks::plain_form(&scalar(&content["content"])))
+    is_markdown.then(|| scalar(&content["content"]))
 }
 
 #[cfg(test)]
@@ -86,9 +94,10 @@ mod tests {
             ("RC:StreamMsg", false, json!({"content": "*a*", "type": "text"}), None),
             ("App:Note", true, marked, None),
         ] {
-            let text = text_of(class, is_streamed, content.to_string().as_bytes());
-            assert_eq!(text.as_deref(), expected, "{class} {content}");
+            let text = markdown_of(class, is_streamed, content.to_string().as_bytes());
+            assert_eq!(text.map(|text| blocks::plain_form(&text)).as_deref(), expected, "{class} {content}");
         }
+        assert!(markdown_of("RC:TxtMsg", false, br#"{"content": "a", "format": "mark\u0064own"}"#).is_some());
     }
 
     const MARKS: &[&str] = &[

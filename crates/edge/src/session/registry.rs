@@ -3,7 +3,7 @@
 use super::{Client, Session, open::SIGNED_OUT};
 use crate::{Edge, protocol::errors::Code, session::End};
 use hongyan_config::Limits;
-use hongyan_core::{account::token_digest, model::UserKey, replica::SessionId, token::Introduction};
+use hongyan_core::{account::token_digest, model::UserKey, replica::SessionId};
 use hongyan_http_server::connections::network;
 use hongyan_support::throttle::Throttle;
 use parking_lot::Mutex;
@@ -107,15 +107,6 @@ impl SessionRegistry {
 
     pub fn get(&self, id: SessionId) -> Option<Arc<Session>> {
         self.sessions.lock().all.get(&id).cloned()
-    }
-
-    /// What the newest JWT among a user's sessions says about the user.
-    pub fn introduction(&self, user: &UserKey) -> Option<Introduction> {
-        let sessions = self.sessions.lock().per_user.get(user)?.clone();
-        // The session of an erased user stays here until its transport has ended.
-        let running = sessions.iter().filter(|session| session.ended().is_none());
-        let introductions = running.filter_map(|session| session.login.introduction.as_deref());
-        introductions.max_by_key(|introduction| introduction.created).cloned()
     }
 
     pub fn len(&self) -> usize {

@@ -21,6 +21,8 @@ use std::sync::Arc;
 const MAX_TITLE_CHARS: usize = 64;
 /// Characters of a text. A notification gets the first length with which it fits.
 const BODY_LENGTHS: [usize; 4] = [1_000, 400, 150, 50];
+/// How much of a text in Markdown is read. It has room for the longest text of a notification, and its marks.
+const MAX_MARKDOWN_BYTES: usize = 8 * BODY_LENGTHS[0];
 /// No service accepts more bytes, so a longer payload of an application is not passed on.
 const MAX_DATA_BYTES: usize = 4_096;
 
@@ -148,7 +150,7 @@ impl Digest {
         }
 
         let content = hongyan_core::model::json::parse_content(message.content.json());
-        let text = hongyan_plain::text(message, &message.content)
+        let text = hongyan_plain::beginning(message, &message.content, MAX_MARKDOWN_BYTES)
             .unwrap_or_else(|| first_text(&content, text_members));
         let Mentioned { users: mentioned, everybody } = Mentioned::in_message(message);
         let for_mentioned = if message.flags.has(Flags::MENTIONED) {

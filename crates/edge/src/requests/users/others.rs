@@ -118,17 +118,7 @@ pub(crate) async fn users(session: Arc<Session>, wanted: Vec<UserKey>, new_chat:
         Ok(profiles)
     });
     let mut profiles = profiles.await?;
-    profiles.retain_mut(|(user, profile)| {
-        if profile.registered.is_some() {
-            return true;
-        }
-
-        // A visitor who has not written yet is not stored, so the name and the portrait come from the token.
-        let Some(introduction) = session.edge.registry.introduction(user) else { return false };
-        profile.name = introduction.name.unwrap_or_default();
-        profile.portrait = introduction.portrait.unwrap_or_default();
-        true
-    });
+    profiles.retain(|(_, profile)| profile.registered.is_some());
     Ok(Response::Users(profiles))
 }
 
