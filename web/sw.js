@@ -67,7 +67,7 @@ async function install() {
   if (!isUsable) throw new Error('the page is missing, or has another version than its worker');
 
   // The whole form is for a page of another version, and for a lean form that a node of another version has sent.
-  const parts = PARTS.flatMap((name) => [`sdk/chat/${name}.js`, `sdk/chat/whole/${name}.js`]);
+  const parts = PARTS.flatMap((name) => [`sdk/chat/lean/${name}.js`, `sdk/chat/${name}.js`]);
   const languages = new Set([ENGLISH, ...(await earlierLanguages())]);
   const files = [...FILES, ...parts, ...languages];
   const cache = await caches.open(CACHE);

@@ -55,7 +55,7 @@ async function connectWithoutCode(t, user, attribute) {
   const { page } = visitor;
   let releaseCode;
   const isReleased = new Promise((resolve) => (releaseCode = resolve));
-  await page.route('**/chat/element.js', (route) => isReleased.then(() => route.continue()));
+  await page.route('**/lean/element.js', (route) => isReleased.then(() => route.continue()));
   await visitor.run((chat, token) => Object.assign(chat, { token, hidden: false }), token);
 
   const hello = await until(() => page.evaluate('sent[0]'), 'hello');
@@ -145,7 +145,7 @@ describe('the opening of the element', () => {
     const { page } = visitor;
     const modules = recordModules(page);
     const pane = page.waitForRequest(/\/conversation\.js/);
-    await page.route('**/chat/element.js', (route) => pane.then(() => route.continue()));
+    await page.route('**/lean/element.js', (route) => pane.then(() => route.continue()));
     await visitor.run((chat, token) => Object.assign(chat, { token, hidden: false }), token);
 
     await visitor.message('alone').waitFor();

@@ -26,7 +26,7 @@ describe('the language of the element', () => {
     );
     const requested = () => held.map((route) => route.request().url().split('/sdk/chat/')[1]).sort();
     await until(() => held.length >= 3, 'three requests, although none has been answered');
-    assert.deepEqual(requested(), ['element.js', 'list.js', 'texts/de.js']);
+    assert.deepEqual(requested(), ['lean/element.js', 'lean/list.js', 'texts/de.js']);
     await Promise.all(held.map((route) => route.continue()));
     await page.getByText('Noch keine Chats').waitFor();
     assert.deepEqual(

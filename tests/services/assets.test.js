@@ -66,11 +66,14 @@ test('the SDK is one file of at most 50 kB, and its calls are another', async (t
 
 test('a part uses the modules of its page only if that has them, and has its version', async (t) => {
   const page = await text('/app.js');
-  const lean = await text('/sdk/chat/page.js');
+  const lean = await text('/sdk/chat/lean/page.js');
   const modulesOf = (script) => new Set(script.match(/(?<=^modules\[')[^']+(?='\] \?\?=)/gm));
   assert.ok(modulesOf(lean).size > 10);
   assert.deepEqual([...modulesOf(lean).intersection(modulesOf(page))], []);
-  assert.deepEqual(modulesOf(await text('/sdk/chat/whole/page.js')).difference(modulesOf(page)), modulesOf(lean));
+  assert.deepEqual(modulesOf(await text('/sdk/chat/page.js')).difference(modulesOf(page)), modulesOf(lean));
+
+  // Pages of earlier releases import the default export of this address.
+  assert.match(await text('/assets/0123456789abcdef/sdk/chat/emoji.js'), /^export default /m);
 
   const [version] = /assets\/[\da-f]{16}\//.exec(page);
   const loader = page.slice(0, page.search(/^modules\[/m));
@@ -83,8 +86,8 @@ test('a part uses the modules of its page only if that has them, and has its ver
   ]) {
     const load = install(t, {
       'app.js': `${loader}modules.shared = 'lean'; export default await importPart('x');`,
-      [`${version}sdk/chat/x.js`]: answer,
-      [`${version}sdk/chat/whole/x.js`]: "export default 'whole';",
+      [`${version}sdk/chat/lean/x.js`]: answer,
+      [`${version}sdk/chat/x.js`]: "export default 'whole';",
     });
     assert.equal((await load('app.js')).default, expected);
   }

@@ -14,7 +14,7 @@ async function importFile(name) {
   }
 }
 async function importPart(name) {
-  const lean = await importFile(name); // during an upgrade, a node of another version can answer
+  const lean = await importFile(`lean/${name}`); // during an upgrade, a node of another version can answer
   const fits = lean.version === version && lean.needs.every((needed) => needed in modules);
-  return fits ? lean.run(modules, moduleUrl, importFile, importPart) : (await importFile(`whole/${name}`)).default;
+  return fits ? lean.run(modules, moduleUrl, importFile, importPart) : (await importFile(name)).default;
 }

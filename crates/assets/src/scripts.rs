@@ -3,7 +3,7 @@
 //!
 //! A *part* is a script that the page loads only when it needs it. It has two forms, and `web/tools/head.js`
 //! chooses. The *lean* form omits the modules that the page already has. The *whole* form has all its
-//! imports, for a page of another version.
+//! imports, for a page of another version. Its address is the same in all releases.
 //!
 //! The npm package uses esbuild instead (`sdk/js/tools/element.js`).
 
@@ -53,9 +53,9 @@ pub fn scripts(read: Read<'_>) -> Result<Vec<(String, String)>, String> {
     for (name, path) in sources.parts.lines().filter_map(part) {
         let entry = format!("modules['web/{path}']");
         let lean = lean_part(&parts[name], &inherited.remove(name).unwrap_or_default(), &entry);
-        scripts.push((format!("/sdk/chat/{name}.js"), lean));
+        scripts.push((format!("/sdk/chat/lean/{name}.js"), lean));
 
-        let address = format!("/sdk/chat/whole/{name}.js");
+        let address = format!("/sdk/chat/{name}.js");
         scripts.push(sources.script(&address, &parts[name], &format!("default {entry}"))?);
     }
 
@@ -148,7 +148,7 @@ impl Sources<'_> {
                 Ok(code.replace(AFTER_LANGUAGE, "').then((file) => file.default)"))
             }
             PARTS => {
-                let mut code = self.parts.replace("parts[name]()", "importFile(name)");
+                let mut code = self.parts.replace("parts[name]()", "importFile('lean/' + name)");
                 for (name, path) in self.parts.lines().filter_map(part) {
                     code = code.replace(&format!("import('./{path}')"), &format!("importPart('{name}')"));
                 }
