@@ -75,6 +75,14 @@ async function install() {
   await cache.put(PAGE, html);
 }
 
+/**
+ * Fails an installation that could not fetch a file, if that keeps the files of an earlier version in use.
+ * @param {unknown} error
+ */
+async function keepPrevious(error) {
+  if (error instanceof TypeError && (await oldCaches()).length) throw error;
+}
+
 /** @param {string} language */
 async function keepLanguage(language) {
   const address = `${ASSETS}sdk/chat/texts/${language}.js`;
@@ -122,7 +130,7 @@ async function asset(request, name) {
 worker.addEventListener('install', (/** @type {any} */ event) => {
   // The chat page's notifications also work if there is no space for the files. After a failure, /embed keeps its
   // previous worker and files instead, and tries again at the next start.
-  const installed = IS_EMBED ? install() : install().catch(() => {});
+  const installed = IS_EMBED ? install() : install().catch(keepPrevious);
   event.waitUntil(installed.then(() => worker.skipWaiting()));
 });
 worker.addEventListener('activate', (/** @type {any} */ event) => event.waitUntil(removeOldCaches().catch(() => {})));

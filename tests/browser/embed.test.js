@@ -278,6 +278,25 @@ describe('the page', () => {
     assert.equal(await versionAtStart(), second);
   });
 
+  it('has a worker for the chat page that keeps its files if one of a new version is missing', async (t) => {
+    const proxy = await startProxy(t);
+    const { page } = await App.open({ origin: proxy.url, serviceWorkers: 'allow' });
+    /** Runs in the page. Resolves with the last state of the new worker. */
+    const install = async () => {
+      const registration = await navigator.serviceWorker.register('sw.js');
+      const { installing } = registration.active ? await registration.update() : registration;
+      while (!['activated', 'redundant'].includes(installing.state))
+        await new Promise((resolve) => installing.addEventListener('statechange', resolve));
+      return installing.state;
+    };
+    assert.equal(await page.evaluate(install), 'activated');
+
+    const broken = (text) =>
+      text.replaceAll(/assets\/[\da-f]{16}/g, `assets/${'2'.repeat(16)}`).replace('logo.svg', 'lost.svg');
+    proxy.rewrite = (text, path) => (path === '/sw.js' ? broken(text) : text);
+    assert.equal(await page.evaluate(install), 'redundant');
+  });
+
   it('starts with the node stopped, beside the chat page', async (t) => {
     const { server } = Person;
     const phone = new Phone();

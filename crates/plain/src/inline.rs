@@ -244,9 +244,12 @@ fn address(text: &str) -> Option<&str> {
 
     let mut brackets = 0;
     let end = find(text, |ahead| {
-        brackets += i32::from(ahead.starts_with(['(', '[', '{'])) - i32::from(ahead.starts_with([')', ']', '}']));
+        brackets +=
+            i32::from(ahead.starts_with(['(', '[', '{'])) - i32::from(ahead.starts_with([')', ']', '}']));
         let is_double_mark = ahead.starts_with("**") || ahead.starts_with("~~");
-        ahead.starts_with(|c: char| !c.is_ascii_graphic() || "<>\"`".contains(c)) || brackets < 0 || is_double_mark
+        ahead.starts_with(|c: char| !c.is_ascii_graphic() || "<>\"`".contains(c))
+            || brackets < 0
+            || is_double_mark
     });
     Some(text[..end.unwrap_or(text.len())].trim_end_matches(|c| ".,;:!?'([{*_~".contains(c)))
 }
@@ -261,7 +264,8 @@ fn target(text: &str) -> Option<(&str, usize)> {
         let mut brackets = 0;
         inside.split_at(find(inside, |ahead| {
             brackets += i32::from(ahead.starts_with('(')) - i32::from(ahead.starts_with(')'));
-            ahead.starts_with(|c: char| c.is_whitespace() || c == '<' || c == '>') || !(0..=2).contains(&brackets)
+            ahead.starts_with(|c: char| c.is_whitespace() || c == '<' || c == '>')
+                || !(0..=2).contains(&brackets)
         })?)
     };
 
@@ -284,7 +288,8 @@ mod tests {
 
     #[test]
     fn marks_that_are_never_closed_cost_a_few_steps_for_each_byte() {
-        let marks = ["$", "$$a$", "$ a", "\\(", "\\[", "\\begin{", "[](", "[](<", "[](a \"", "[](()", "<http://a"];
+        let marks =
+            ["$", "$$a$", "$ a", "\\(", "\\[", "\\begin{", "[](", "[](<", "[](a \"", "[](()", "<http://a"];
         let mut texts = marks.map(|mark| mark.repeat(1_000)).to_vec();
         texts.push((2..100).map(|length| "`".repeat(length) + " ").collect::<String>() + &"` ".repeat(2_000));
 

@@ -106,7 +106,11 @@ fn streams_and_captions_are_shown_like_texts() {
         ("RC:TxtMsg", json!({"content": "Zoom لا يعمل"}), "\u{200f}ann: Zoom لا يعمل"),
         ("RC:TxtMsg", json!({"content": "שלום means peace"}), "ann: שלום means peace"),
         // Only the beginning of Markdown is read.
-        ("RC:TxtMsg", json!({"content": format!("*hi*{}end", "\n".repeat(8_000)), "format": "markdown"}), "ann: hi"),
+        (
+            "RC:TxtMsg",
+            json!({"content": format!("*hi*{}end", "\n".repeat(8_000)), "format": "markdown"}),
+            "ann: hi",
+        ),
         // Sensitive words do not apply to it.
         ("RC:TxtMsg", json!({"content": "hi", "caption": "Rome"}), "ann: hi"),
     ] {
