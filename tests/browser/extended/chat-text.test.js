@@ -34,7 +34,7 @@ async function pasteAndEnter() {
 
 /** Runs in the page: prepares a picture of each format. The JPEG has this segment. */
 async function preparePhotos(segment) {
-  const { prepare } = await import('/view/attachments.js');
+  const { prepare } = await import('/view/composer/attachments.js');
   const canvas = Object.assign(document.createElement('canvas'), { width: 64, height: 48 });
   canvas.getContext('2d').fillRect(8, 8, 16, 16);
   return Promise.all(

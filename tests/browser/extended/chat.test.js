@@ -136,8 +136,13 @@ describe('the chat page', () => {
     await ann.begin('xena');
     // Without timers, the SDK sends no ping that would notice it.
     await withStoppedClock(ann.page, async () => {
-      await ann.context.setOffline(true);
-      await ann.page.locator('#banner', { hasText: 'No connection' }).waitFor();
+      await Promise.all([ann.page.waitForEvent('requestfailed'), ann.context.setOffline(true)]);
+      // A drawing follows its change after 10 ms, so the page gets half a second at most.
+      let drawings = 50;
+      await until(async () => {
+        if (drawings-- > 0) await ann.page.clock.runFor(10);
+        return ann.page.locator('#banner', { hasText: 'No connection' }).isVisible();
+      }, 'the banner');
     });
     await ann.context.setOffline(false);
     await ann.page.locator('#banner').waitFor({ state: 'hidden' });
