@@ -352,7 +352,7 @@ function ended(error) {
 
 async function askToLogOut() {
   current ??= savedLogin(); // it has expired
-  const warning = [page?.uploads.busy && t('files.unsent'), current?.via === 'invitation' && t('logout.invited')].filter(Boolean).join(' ');
+  const warning = [page?.hasUnsent && t('files.unsent'), current?.via === 'invitation' && t('logout.invited')].filter(Boolean).join(' ');
   if (!warning || (await confirm(ui, warning, t('logout')))) await logOut();
 }
 

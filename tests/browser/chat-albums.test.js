@@ -20,6 +20,14 @@ function hasAlbum({ page }, expected) {
   return until(async () => String(await rows()) === String(expected), `an album with rows of ${expected}`);
 }
 
+/** Runs in the page: no picture is prepared before `releasePictures()`. */
+function holdPictures() {
+  const { promise, resolve } = Promise.withResolvers();
+  const decode = createImageBitmap;
+  window.createImageBitmap = (...args) => promise.then(() => decode(...args));
+  window.releasePictures = resolve;
+}
+
 /** Runs an action on one photo of an album. */
 async function actOnPhoto(photo, name) {
   await act(photo, 'Only this one…');
@@ -42,11 +50,15 @@ describe('an album', () => {
     const photo = ({ page }, n) => page.locator('.album .message').nth(n);
     await ava.begin('ben');
     const file = { name: 'lake.png', mimeType: 'image/png', buffer: await drawn(ava.page) };
+    await ava.page.evaluate(holdPictures);
     await ava.page.setInputFiles('#file', Array(5).fill(file));
     await ava.page.getByLabel('Caption').fill('At the lake');
-    await ava.page.keyboard.press('Enter');
+    await ava.page.keyboard.type('\nmore\nwords');
+    await ava.page.evaluate('releasePictures()');
     await ben.open('Ava');
     for (const one of [ava, ben]) await hasAlbum(one, [3, 2]);
+    assert.equal(await ava.page.inputValue('#input'), 'more\nwords', 'an early Enter ends the caption');
+    await ava.page.fill('#input', '');
     await ben.page.reload();
     await hasAlbum(ben, [3, 2]);
     assert.equal(await ben.page.locator('.album-caption').textContent(), 'At the lake');

@@ -59,11 +59,15 @@ async function expireWhileWriting(name) {
 
 describe('the chat page with a token', () => {
   it('revokes the token of a logout without a network when the node is back', async (t) => {
-    const { page } = await invited('eve', { ...DESK, serviceWorkers: 'allow' });
+    const eve = await invited('eve', { ...DESK, serviceWorkers: 'allow' });
+    const { page } = eve;
+    await eve.begin('nobody');
     const { token } = JSON.parse(await page.evaluate("localStorage.getItem('hongyan.login')"));
     await page.evaluate('navigator.serviceWorker.ready');
     await Person.server.kill();
+    await eve.say('offline words');
     await page.locator('#logout').click();
+    assert.match(await page.getByRole('dialog').textContent(), /have not been sent yet will be lost/);
     const reloaded = page.waitForEvent('load');
     await page.getByRole('dialog').getByRole('button', { name: 'Log out' }).click();
     await reloaded;

@@ -274,6 +274,12 @@ export class Page {
     addEventListener('beforeunload', (e) => isBusy() && e.preventDefault(), { signal });
   }
 
+  /** Whether a logout would lose a message or a change. It also removes refused ones, and those of other tabs. */
+  get hasUnsent() {
+    if (!this.queue.isEmpty || !this.unconfirmed.isEmpty || this.views.composer?.isBusy) return true;
+    return [...this.store.threads.values()].some(({ items }) => items.some(({ state }) => state === 'sending'));
+  }
+
   /** Shows one conversation without the list, or the list again. @param {string} key '': the list */
   showOnly(key) {
     const { store, navigation } = this;

@@ -8,6 +8,7 @@
  *
  * Invariants:
  * - The entries that a chat adds to one *lane* share a lock, so one chat adopts them all, in their order.
+ * - A new message follows what ended chats have left in its lane. Chats that run at the same time share no order.
  * - A lane whose entries have all failed waits for the user. A chat looks for it when it starts, or when the user turns
  *   to it. Otherwise, a tab in the background would take it from a tab that reloads.
  * - A lock outlasts its entries, because another tab learns of their removal only after a delay.
@@ -66,6 +67,8 @@ export class Queue {
   #isAttended = true;
   /** Settles when the last look for entries has ended. */
   #adopting = Promise.resolve();
+  /** The looks that have not ended. */
+  #looks = 0;
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   #timer;
   #stopped = new AbortController();
@@ -85,6 +88,17 @@ export class Queue {
     this.#keeping = keeping;
     this.#store = store;
     this.#storage = storage;
+  }
+
+  /** Whether no chat in this browser has an entry of the user. */
+  get isEmpty() {
+    return this.#own.size === 0 && this.#foreign().length === 0;
+  }
+
+  /** What a new message has to wait for, if older entries of its lane may still be adopted. @param {string} lane */
+  catchUp(lane) {
+    if (this.#foreign().some((entry) => entry.lane === lane && !entry.error)) return this.#adoptNow();
+    return this.#looks > 0 ? this.#adopting : undefined;
   }
 
   /** @param {string} lane @param {string} id @param {object} value @param {Blob} [blob] */
@@ -200,7 +214,11 @@ export class Queue {
   #adoptNow() {
     clearTimeout(this.#timer);
     this.#timer = undefined;
-    this.#adopting = this.#adopting.then(() => this.#adoptAll());
+    this.#looks++;
+    this.#adopting = this.#adopting
+      .then(() => this.#adoptAll())
+      .catch((e) => globalThis.reportError?.(e))
+      .finally(() => this.#looks--);
     return this.#adopting;
   }
 

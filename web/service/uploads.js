@@ -88,6 +88,7 @@ import { essenceOf, mustWait } from './upload-rules.js';
  *   earlier chat has not kept the file
  * @property {(error: unknown) => void} [settle] gets the result of a message that was taken over from `Sending.send`
  * @property {AbortController} abort
+ * @property {boolean} [isEarly] it has no place in the order yet, because older entries are being adopted
  * @property {boolean} [isSending] the SDK has its message, and has no answer yet
  * @property {boolean} [hasLeft] the chat has left its chatroom, so it has no row any more
  */
@@ -187,7 +188,7 @@ export class Uploads {
 
     const job = this.#fileJob(item, attachment, fields);
     this.#add(job, attachment.blob);
-    this.#enqueue(job);
+    this.#begin(job, this.#queue.catchUp(key));
   }
 
   /** @param {Item} item @param {Attachment} attachment @param {object} fields @returns {Job} */
@@ -212,7 +213,7 @@ export class Uploads {
 
     const job = this.#recordingJob(item, samples);
     this.#add(job, samples);
-    if (!isInterrupted) return this.#enqueue(job);
+    if (!isInterrupted) return this.#begin(job, this.#queue.catchUp(key));
 
     job.stage = 'stopped';
     this.#goOn(job, { ...this.#entryOf(job), error: 'recording_interrupted' });
@@ -235,19 +236,45 @@ export class Uploads {
 
   /** Takes over a message that needs no upload, if the SDK cannot get it yet or would not store it. @param {Item} item */
   #intercept(item) {
-    const isWaiting = mustWait(item, [...this.#jobs.values()]) || this.#awaitsGroup(keyOf(item.kind, item.target));
+    const key = keyOf(item.kind, item.target);
+    const adoption = this.#queue.catchUp(key);
+    const isWaiting = adoption || mustWait(item, [...this.#jobs.values()]) || this.#awaitsGroup(key);
     if (!isWaiting && !this.#firstSession && item.kind !== KIND.room) return undefined;
 
     return new Promise((settle) => {
-      this.#add({ ...newJob(item, 'held'), settle });
-      this.#sendHeld();
+      const job = { ...newJob(item, 'held'), settle };
+      this.#add(job);
+      this.#begin(job, adoption);
     });
+  }
+
+  /** Starts a new job, behind those that an adoption brings. @param {Job} job @param {Promise<void>} [adoption] */
+  async #begin(job, adoption) {
+    if (adoption) {
+      const { kind, target, local = '' } = job.item;
+      if (job.run) this.store.setUpload(keyOf(kind, target), local, { loaded: 0, total: job.size });
+      job.isEarly = true;
+      await adoption;
+      job.isEarly = false;
+      if (job.abort.signal.aborted) return;
+    }
+    if (job.run) return this.#enqueue(job);
+
+    this.#moveToEnd(job);
+    this.#sendHeld();
+  }
+
+  /** @param {Job} job */
+  #moveToEnd(job) {
+    const { local = '' } = job.item;
+    this.#jobs.delete(local);
+    this.#jobs.set(local, job);
   }
 
   /** Sends the messages that no longer have to wait, and shows that the others do. */
   #sendHeld() {
     if (this.#stopped.signal.aborted) return;
-    const jobs = [...this.#jobs.values()];
+    const jobs = [...this.#jobs.values()].filter(({ isEarly }) => !isEarly);
     for (const [place, job] of jobs.entries()) {
       const { item, stage } = job;
       if (stage !== 'held') continue;
@@ -536,9 +563,7 @@ export class Uploads {
     const key = keyOf(kind, target);
 
     job.stage = 'queued';
-    // A second attempt goes to the end of the queue.
-    this.#jobs.delete(local);
-    this.#jobs.set(local, job);
+    this.#moveToEnd(job); // also for a second attempt
     this.store.setSending(key, local, 'sending');
     this.store.setUpload(key, local, { loaded: 0, total: size });
     this.#queue.update(job.id, this.#entryOf(job));

@@ -16,7 +16,7 @@ const isEmpty = ({ storage, rows }) => rows.size === 0 && !storage.keys().some((
 async function chatIn(
   t,
   browser,
-  { kind = KIND.private, history = [], answer, user = 'ann', tab, firstSession, only } = {},
+  { kind = KIND.private, history = [], answer, user = 'ann', tab, firstSession, only, isHasty } = {},
 ) {
   const [client, store, started] = [new FakeClient(), annsStore(), []];
   client.answers.history = async () => ({ messages: await history, more: false });
@@ -39,8 +39,8 @@ async function chatIn(
   t.after(stop);
   for (const name of ['edit', 'react', 'deleteForMe', 'recall'])
     client[name] = async (...args) => void (client.asked.push([name, ...args]), await answer?.());
-  await queue.start();
-  await settle();
+  const starting = queue.start();
+  if (!isHasty) await starting.then(settle);
 
   return {
     client,
@@ -106,6 +106,33 @@ test('one other tab of the user sends what a closed tab has written offline, in 
     assert.deepEqual(next.sent(), ['amr of hello', 'a', 'one', 'two']);
     assert.deepEqual([first.sent(), stranger.items(), other.items(), isEmpty(browser)], [[], [], [], true]);
   }
+});
+
+test('what the user sends right after a reload goes behind what the last chat has left', async (t) => {
+  for (const kind of [KIND.private, KIND.room]) {
+    const browser = newBrowser();
+    const first = await chatIn(t, browser, { kind });
+    first.attach('a');
+    first.attach('b');
+    first.say('one');
+    first.stop();
+    await settle();
+
+    const next = await chatIn(t, browser, { kind, isHasty: true });
+    next.say('two');
+    next.attach('c');
+    next.say('three');
+    for (const n of [0, 1, 2]) await next.end(n);
+    assert.deepEqual([next.sent(), isEmpty(browser)], [['a', 'b', 'one', 'two', 'c', 'three'], true]);
+  }
+});
+
+test('a text does not wait for the uploads of another open tab', async (t) => {
+  const browser = newBrowser();
+  (await chatIn(t, browser)).attach('a');
+  const other = await chatIn(t, browser);
+  await other.say('one');
+  assert.deepEqual(other.sent(), ['one']);
 });
 
 test('a text outlasts a page that has never connected', async (t) => {

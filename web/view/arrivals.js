@@ -3,6 +3,7 @@
  * background.
  */
 
+import { listen } from '../base/events.js';
 import { fullName } from '../format.js';
 import { KIND } from '../model/conversation.js';
 import { markedPreview } from './preview.js';
@@ -21,8 +22,7 @@ const RECALL_WAIT = 30_000;
 
 /** @param {Needs} page */
 export function announceArrivals(page) {
-  page.chat.receiving.addEventListener('arrived', (e) => {
-    const { message, key } = /** @type {CustomEvent} */ (e).detail;
+  listen(page.chat.receiving, 'arrived', ({ message, key }) => {
     // A block stops only private messages. Those in groups arrive silently.
     if (page.store.people.blocked.has(message.from)) return;
     if (page.store.only && key !== page.store.only) return;

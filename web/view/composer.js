@@ -310,11 +310,12 @@ export class Composer {
   async #attach(files) {
     const key = this.#key;
     this.#dialogs++;
-    const { files: chosen, caption } = await askFiles(this.ui, files).finally(() => this.#dialogs--);
+    const { files: chosen, caption, next } = await askFiles(this.ui, files).finally(() => this.#dialogs--);
     if (chosen.length) {
       const { fields, options } = this.#takeReply(key);
       this.actions.attach(key, chosen, { ...fields, ...(caption && { caption }) }, options);
     }
+    if (next) this.insert(next);
     this.#focus.resume();
   }
 

@@ -22,7 +22,8 @@ const LOAD_PAUSE = 1000;
  *
  * @param {Ui} ui
  * @param {File[]} files
- * @returns {Promise<{files: Attachment[], caption: string}>} what the user wants to send
+ * @returns {Promise<{files: Attachment[], caption: string, next: string}>} what the user wants to send. `next`: the text
+ *   that was typed after an early Enter, for the message field
  */
 export function askFiles(ui, files) {
   const { t } = ui;
@@ -42,8 +43,20 @@ export function askFiles(ui, files) {
   const submit = (/** @type {Event} */ e) => {
     e.preventDefault();
     hasSubmitted = true;
-    if (!send.disabled) el.close('send');
+    if (!send.disabled) return el.close('send');
+    if (isReady) return;
+
+    next.hidden = false;
+    next.focus();
   };
+  // Enter ends the caption, even if the dialog has to stay open.
+  const next = h('textarea', {
+    class: 'caption',
+    dir: 'auto',
+    hidden: true,
+    'aria-label': t('compose.hint'),
+    placeholder: t('compose.hint'),
+  });
   const caption = h('input', {
     type: 'text',
     class: 'caption',
@@ -67,7 +80,7 @@ export function askFiles(ui, files) {
 
   const cancel = h('button', { type: 'button', class: 'button', onclick: () => el.close() }, t('cancel'));
   const buttons = h('div', { class: 'dialog-actions' }, cancel, send);
-  const form = h('form', { onsubmit: submit }, list, originals, status, caption, buttons);
+  const form = h('form', { onsubmit: submit }, list, originals, status, caption, next, buttons);
   const el = dialog(ui, 'photo-dialog', t(titleKey(files)), form);
 
   const isTooLong = () => caption.value.length > MAX_CAPTION;
@@ -139,6 +152,10 @@ export function askFiles(ui, files) {
     update();
     // An early Enter sends the files now, unless there is an error or a warning that the user could not see yet.
     if (hasSubmitted && !send.disabled && chosen.size === files.length && !hasPlace()) el.close('send');
+    else if (hasSubmitted && !next.value) {
+      next.hidden = true;
+      caption.focus();
+    }
   }
 
   prepareAll();
@@ -147,6 +164,7 @@ export function askFiles(ui, files) {
       resolve({
         files: el.returnValue === 'send' ? prepared.filter((attachment) => chosen.has(attachment)).map(asChosen) : [],
         caption: caption.value.trim(),
+        next: next.value.trimStart(),
       });
     }),
   );
