@@ -1,7 +1,8 @@
-/** The services of the chat page with a real node: read marks, readers, and a chatroom after an outage. */
+/** The services of the chat page with a real node: read marks, readers, a later member, and a chatroom after an outage. */
 
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import { progress } from '../../web/model/conversation.js';
 import { isReadByAll } from '../../web/model/readers.js';
 import { binary } from '../support/node-process.js';
 import { RealNode } from '../support/real-node.js';
@@ -89,6 +90,39 @@ test('a question that a bot has read is not read by everyone after the handover 
   await until(() => !isReadByAll(question, visitor.store.people));
   await node.api('group/quit', { groupId: 'ticket', userId: 'bot' });
   await until(() => question.readers.users.length === 0);
+});
+
+test('a pair shows how far the other one has read, in an open page and after a reload', async (t) => {
+  const [ida, jo] = [await pageOf(t, 'ida'), await pageOf(t, 'jo')];
+  const key = '3:bike';
+  const marksIn = ({ store }) =>
+    store
+      .thread(key)
+      .items.filter((item) => item.mine)
+      .map((item) => progress(store.conversations.get(key), item));
+  await node.api('group/prepare', new URLSearchParams('groupId=bike&title=Bike&userId=ida&userId=jo'));
+  await read(ida, key);
+  await ida.chat.sending.send('RC:TxtMsg', { content: 'Is it sold?' });
+  await until(() => jo.store.unread === 1);
+  await jo.client.read(3, 'bike');
+  await ida.chat.sending.send('RC:TxtMsg', { content: 'I could come today' });
+
+  await until(() => ida.chat.marks.loadNewestReaders(key).then(() => marksIn(ida)[0] === 'read'));
+  assert.deepEqual(marksIn(ida), ['read', 'sent']);
+
+  const reloaded = await pageOf(t, 'ida', 'tablet');
+  await read(reloaded, key);
+  assert.deepEqual(marksIn(reloaded), ['read', 'sent']);
+});
+
+test('a page lists a ticket for a new agent with its name', async (t) => {
+  const [kai, lu] = [await pageOf(t, 'kai'), await pageOf(t, 'lu')];
+  const listed = ({ store }) => String(store.list().map((c) => store.people.peer(c).name));
+  await node.api('group/prepare', new URLSearchParams('groupId=t7&title=Refund&userId=kai&userId=x&userId=y'));
+  await kai.client.send(text('Where is my money?', 't7', { kind: 3 }));
+
+  await node.api('group/join', { groupId: 't7', userId: 'lu' });
+  await until(() => listed(lu) === 'Refund');
 });
 
 test('an old message of a chatroom that was recalled during an outage disappears', async (t) => {

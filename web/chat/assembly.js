@@ -78,8 +78,8 @@ export class Page {
    */
   constructor(ui, link, host) {
     const { store } = this;
-    this.sdk = new Client(link, { prefetched: (frame) => host.prefetch?.take(frame) });
-    const client = /** @type {import('../model/types.js').Client} */ (/** @type {unknown} */ (this.sdk));
+    const client = new Client(link, { prefetched: (frame) => host.prefetch?.take(frame) });
+    this.sdk = client;
     this.ui = ui;
     this.client = client;
     this.host = host;

@@ -8,6 +8,7 @@ import { keyOf } from '../model/conversation.js';
 import { canWrite } from '../model/permission.js';
 import { parts } from '../parts.js';
 import { setAlarm } from '../service/alarm.js';
+import { CAMERA, PHONE } from '../view/call/icons.js';
 import { button } from '../view/layout.js';
 import { player } from '../view/media/player.js';
 import { callRecord } from '../view/thread/call-record.js';
@@ -90,8 +91,8 @@ export class Calling {
       onclick: () => this.dial(video),
     });
     this.#buttons = [
-      button('call-voice', 'phone', 'call.voice', props(false)),
-      button('call-video', 'camera', 'call.video', props(true)),
+      button('call-voice', PHONE, 'call.voice', props(false)),
+      button('call-video', CAMERA, 'call.video', props(true)),
     ];
     ui.byId('options', HTMLElement).before(...this.#buttons);
     client.addEventListener('live', () => store.notify('thread')); // each session says whether the user may call

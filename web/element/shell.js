@@ -4,6 +4,7 @@
  */
 
 import { countText } from '../model/conversation.js';
+import { PHONE } from '../view/call/icons.js';
 import style from './shell.css';
 
 /**
@@ -22,8 +23,6 @@ import style from './shell.css';
 
 const BUBBLE =
   'M12 4c-4.7 0-8.5 3.2-8.5 7.2 0 2.1 1 3.9 2.7 5.2L5.5 20l3.9-1.9c.8.2 1.7.3 2.6.3 4.7 0 8.5-3.2 8.5-7.2S16.7 4 12 4z';
-const PHONE =
-  'M5.5 4h3l1.7 4.3-2.1 1.5a11 11 0 0 0 6.1 6.1l1.5-2.1 4.3 1.7v3a1.5 1.5 0 0 1-1.6 1.5A15.5 15.5 0 0 1 4 5.6 1.5 1.5 0 0 1 5.5 4z';
 const CLOSE = 'M6 6l12 12M18 6L6 18';
 const SVG = 'http://www.w3.org/2000/svg';
 /** With Ctrl or ⌘, these keys edit a text. */
@@ -154,7 +153,7 @@ export class Shell {
     const hidesCall = hasCall && !isExpanded;
     const chatName = unread && texts.isLoaded ? texts.t('shell.unread', { n: unread }) : texts.t('shell.chat');
     const name = hidesCall ? texts.t('call.expand') : chatName;
-    const closedPath = hasCall ? PHONE : BUBBLE;
+    const closedPath = hasCall ? PHONE[0] : BUBBLE;
     this.#button.hidden = !isFloating;
     this.#button.classList.toggle('shell-call', hidesCall);
     this.#button.setAttribute('aria-expanded', String(isFloating && isExpanded));

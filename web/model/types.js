@@ -3,36 +3,9 @@
  */
 
 /**
- * A message of the SDK (`docs/sdk.md`, and M in `docs/protocol.md`).
+ * A message of the SDK. `unfinished`: its text is still being streamed. `cached`: it comes from a snapshot, and may be outdated.
  *
- * @typedef {object} Message
- * @property {string} id conversations are sorted by it
- * @property {number} kind kind of the conversation: see `KIND` in conversation.js
- * @property {string} from
- * @property {string} to
- * @property {string} target the other user, or the group
- * @property {string} type message class, such as `RC:TxtMsg`
- * @property {number} time ms; when the server accepted it
- * @property {boolean} mine
- * @property {any} content
- * @property {string} [cid] the id that the sending client created; only in the user's own messages
- * @property {boolean} [counted]
- * @property {boolean} [stored]
- * @property {boolean} [status]
- * @property {boolean} [mentioned]
- * @property {string[]} [to_users] only these members receive it
- * @property {'client' | 'server'} [origin] who has made it; missing in messages of earlier versions
- * @property {boolean} [locked] the back end allows no edits
- * @property {boolean} [recalled]
- * @property {boolean} [admin] an administrator has recalled it
- * @property {boolean} [delete] it was recalled without a notice
- * @property {number} [edited] when the content was last edited, microseconds
- * @property {{emoji: string, users: string[]}[]} [reactions]
- * @property {{video: boolean, device: string}} [call] the node's mark on the record of a call
- * @property {Record<string, string>} [expansion] in the record of a call: its state
- * @property {boolean} [streamed] its text was streamed
- * @property {boolean} [unfinished] its text is still being streamed
- * @property {boolean} [cached] it comes from a snapshot, and may be outdated
+ * @typedef {Omit<import('../../sdk/js/host/types.js').Message, 'at'> & {unfinished?: boolean, cached?: boolean}} Message
  */
 
 /** @typedef {{users: string[], total: number}} Readers members who have read a message, and the number of members without the sender */
@@ -93,14 +66,11 @@
  * @property {string} divider id of the first new message, or ''
  */
 
-/**
- * @typedef {{text?: string, from?: string, kind?: number, target?: string, since?: number, until?: number, types?: string[],
- *   before?: string, limit?: number}} MessageQuery
- */
+/** @typedef {import('../../sdk/js/host/types.js').MessageQuery} MessageQuery */
 
 /** @typedef {{id: string, name: string, portrait: string}} Person */
 
-/** @typedef {{title: string, text?: string, picture?: string, link?: string}} Subject what a group is about */
+/** @typedef {import('../../sdk/js/host/types.js').Subject} Subject what a group is about */
 
 /**
  * What the site says about a group that may not exist yet.
@@ -138,61 +108,6 @@
  * @property {string[]} [unseenPins] ids of the pinned messages that the user does not see
  */
 
-/**
- * What the page uses of the SDK (`docs/sdk.md`).
- *
- * @typedef {EventTarget & {
- *   url: string,
- *   state: string,
- *   user: string | null,
- *   node: {url: string} | null,
- *   rights: import('../../sdk/js/host/types.js').Rights | null,
- *   clockOffset: number,
- *   pushEnabled: boolean,
- *   enablePush(options: import('../../sdk/js/host/types.js').PushOptions): Promise<boolean>,
- *   disablePush(): Promise<unknown>,
- *   upload(blob: Blob, options: {name: string, onProgress?(progress: {loaded: number, total: number}): void, signal?: AbortSignal}): Promise<{url: string}>,
- *   fileUrl(url: string): string,
- *   connect(token: string): Promise<{user: string, name: string, portrait: string}>,
- *   disconnect(): Promise<void> | void,
- *   send(m: {kind: number, target: string, type: string, content: any, status?: boolean, mentioned?: boolean}): Promise<Message>,
- *   pending(): Promise<{kind: number, target: string, type: string, content: any, result: Promise<Message>}[]>,
- *   read(kind: number, target: string, id?: string): Promise<unknown>,
- *   markUnread(kind: number, target: string): Promise<unknown>,
- *   permission(kind: number, target: string): Promise<{write: boolean, reason?: string, until?: number}>,
- *   edit(message: Message, content: object): Promise<unknown>,
- *   react(message: Message, emoji: string, on: boolean): Promise<unknown>,
- *   deleteForMe(message: Message): Promise<unknown>,
- *   recall(message: Message): Promise<unknown>,
- *   importedMessage(kind: number, target: string, oldId: string): Promise<Message | null>,
- *   history(kind: number, target: string, options?: {before?: string, after?: string, limit?: number}): Promise<{messages: Message[], more: boolean}>,
- *   searchMessages(query: MessageQuery): Promise<{messages: Message[], more: boolean, next?: string, indexing: boolean}>,
- *   conversations(options?: {limit?: number, before?: string, preview?: boolean}): Promise<{conversations: any[], more: boolean, next?: string}>,
- *   conversation(kind: number, target: string, options?: {preview?: boolean}): Promise<any>,
- *   formerName(kind: number, target: string): Promise<string>,
- *   removeConversation(kind: number, target: string): Promise<unknown>,
- *   setConversation(kind: number, target: string, settings: {dnd?: boolean, pinned?: boolean}): Promise<unknown>,
- *   block(user: string): Promise<unknown>,
- *   unblock(user: string): Promise<unknown>,
- *   blocks(): Promise<string[]>,
- *   profile(): Promise<{name: string, portrait: string, editable: string[]}>,
- *   setProfile(changes: {name?: string, portrait?: string}): Promise<{name: string, portrait: string, editable: string[]}>,
- *   users(ids: string[], options?: {newChat?: boolean}): Promise<Map<string, Person & {reused?: number}>>,
- *   searchUsers(text: string, options?: {limit?: number, after?: string}): Promise<{users: Person[], more: boolean, next?: string}>,
- *   watch(users: string[]): Promise<Set<string>>,
- *   groups(): Promise<({kind: number, target: string} & GroupLabels)[]>,
- *   createGroup(name: string, users: string[]): Promise<{kind: number, target: string}>,
- *   addMembers(kind: number, target: string, users: string[]): Promise<unknown>,
- *   removeMembers(kind: number, target: string, users: string[]): Promise<unknown>,
- *   leaveGroup(kind: number, target: string): Promise<unknown>,
- *   setGroup(kind: number, target: string, settings: {name?: string, open?: boolean}): Promise<unknown>,
- *   members(kind: number, target: string, options?: {after?: string, limit?: number}):
- *     Promise<{users: string[], more: boolean, total?: number, total_capped?: boolean, admin?: string, open?: boolean, reused?: number} & GroupLabels>,
- *   readers(kind: number, target: string, id: string): Promise<Readers>,
- *   joinRoom(target: string, options?: {count?: number, create?: boolean}): Promise<{messages: Message[], total: number, more?: boolean, slow_mode?: number}>,
- *   leaveRoom(target: string): Promise<unknown>,
- *   roomInfo(target: string, options?: {limit?: number, newest?: boolean}): Promise<{total: number, members: {user: string}[]}>,
- * }} Client
- */
+/** @typedef {import('../../sdk/js/host/client.js').Client} Client */
 
 export {};

@@ -157,7 +157,12 @@ export class Sending extends EventTarget {
     this.store.recall(keyOf(item.kind, item.target), item.id);
   }
 
-  /** The user's own messages in the history, at least back to a time. @param {string} key @param {number} time by the server's clock, ms */
+  /**
+   * The user's own messages in the history, at least back to a time.
+   * @param {string} key
+   * @param {number} time by the server's clock, ms
+   * @returns {Promise<import('../model/types.js').Message[]>}
+   */
   async sentSince(key, time) {
     const { messages } = await this.history.backTo(key, smallestUlid(time));
     return messages.filter((m) => m.mine);

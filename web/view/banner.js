@@ -3,12 +3,10 @@
  */
 
 import { setText } from './dom.js';
-import { drawer } from './draw.js';
 
 /** @typedef {import('./ui.js').Ui} Ui */
 
 export class Banner {
-  #draw;
   /** The store does not tell of the countdown. @type {ReturnType<typeof setTimeout> | undefined} */
   #ticker;
 
@@ -16,13 +14,12 @@ export class Banner {
   constructor(ui, connection) {
     this.ui = ui;
     this.connection = connection;
-    this.#draw = drawer(ui, (/** @type {string} */ text) => this.#fill(text));
     ui.signal.addEventListener('abort', () => clearTimeout(this.#ticker));
   }
 
   render() {
     const text = this.#text();
-    this.#draw(text);
+    this.#fill(text);
     clearTimeout(this.#ticker);
     if (text && !this.ui.signal.aborted) this.#ticker = setTimeout(() => this.render(), 500);
   }
@@ -32,7 +29,7 @@ export class Banner {
     const { t, byId, announce } = this.ui;
     const banner = byId('banner', HTMLElement);
     const wasHidden = banner.hidden;
-    banner.hidden = !text;
+    banner.toggleAttribute('hidden', !text);
     setText(byId('banner-text', HTMLElement), text);
     // Announced once, not with every second of the countdown.
     if (text && wasHidden) announce(text);

@@ -67,9 +67,11 @@ export function svg(tag, attributes, ...children) {
   return el;
 }
 
-/** @param {keyof typeof drawings} name */
-export function icon(name) {
-  return svg('svg', { viewBox: '0 0 24 24', class: `icon icon-${name}`, 'aria-hidden': 'true' }, ...drawings[name].map((d) => svg('path', { d })));
+/** @param {keyof typeof drawings | string[]} symbol the name of a common icon, or the paths of a feature's own */
+export function icon(symbol) {
+  const isCommon = typeof symbol === 'string';
+  const paths = (isCommon ? drawings[symbol] : symbol).map((d) => svg('path', { d }));
+  return svg('svg', { viewBox: '0 0 24 24', class: isCommon ? `icon icon-${symbol}` : 'icon', 'aria-hidden': 'true' }, ...paths);
 }
 
 /** Whether the key belongs to an input method. Safari reports its last key only with the code 229. @param {KeyboardEvent} e */

@@ -11,6 +11,7 @@ import { fold } from '../model/fold.js';
 import { dialog } from './dialogs.js';
 import { fill, h, icon, isComposing } from './dom.js';
 import { drawer } from './draw.js';
+import { rowButton } from './list/pieces.js';
 import { audienceMark } from './preview.js';
 
 /** @typedef {import('../model/types.js').Message} Message */
@@ -194,10 +195,7 @@ function hitRow({ avatar }, hit, onclick) {
   const parts = pieces.map(({ text, marked }) => (marked ? h('mark', {}, text) : text));
   const dir = directionOf(pieces.map(({ text }) => text).join(''));
   const bottom = h('span', { class: 'hit-text' }, hit.sender, hit.audience, h('bdi', { dir }, parts));
-
-  const lines = h('span', { class: 'chat-text' }, top, bottom);
-  const button = h('button', { type: 'button', class: 'chat-open', tabindex: -1, onclick }, avatar(hit.peer), lines);
-  return h('li', { class: 'hit', 'data-key': hit.key }, button);
+  return h('li', { class: 'hit', 'data-key': hit.key }, rowButton({ onclick }, avatar(hit.peer), top, bottom));
 }
 
 /**

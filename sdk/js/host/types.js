@@ -1,6 +1,7 @@
 /** The types of the values that the SDK takes and returns. */
 
 /** @typedef {import('../amendments.js').Amendment} Amendment */
+/** @typedef {import('../api/client.js').MessageQuery} MessageQuery */
 /** @typedef {import('../api/client.js').MessageRef} MessageRef */
 /** @typedef {import('../api/client.js').Subject} Subject */
 /** @typedef {import('../api/contacts.js').Card} Card */

@@ -3,9 +3,10 @@
  */
 
 import { code } from '../../base/errors.js';
-import { h, setText, svg } from '../dom.js';
+import { fill, h, icon, setText } from '../dom.js';
 import { drawer } from '../draw.js';
 import { drawings } from '../icons.js';
+import { CAMERA, PHONE } from './icons.js';
 
 /** @typedef {import('./index.js').Call} Call */
 
@@ -13,8 +14,10 @@ const SLASH = 'M4 4l16 16';
 /** Paths as in icons.js. Only the panel needs them. */
 const SYMBOLS = {
   ...drawings,
+  phone: PHONE,
+  camera: CAMERA,
   micOff: [...drawings.mic, SLASH],
-  cameraOff: [...drawings.camera, SLASH],
+  cameraOff: [...CAMERA, SLASH],
   flip: ['M4.5 11a7.6 7.6 0 0 1 13.6-3.6M18.5 3.5v4h-4', 'M19.5 13a7.6 7.6 0 0 1-13.6 3.6M5.5 20.5v-4h4'],
   screen: [
     'M4.5 4.5h15a1.5 1.5 0 0 1 1.5 1.5v9a1.5 1.5 0 0 1-1.5 1.5h-15A1.5 1.5 0 0 1 3 15V6a1.5 1.5 0 0 1 1.5-1.5z',
@@ -119,10 +122,7 @@ export class ControlButton {
   /** @param {import('../ui.js').Ui} ui @param {Control} control @param {Handlers['report']} report */
   constructor(ui, control, report) {
     this.ui = ui;
-    this.#drawSymbol = drawer(ui, (/** @type {Control['symbol']} */ symbol) => {
-      const paths = SYMBOLS[symbol].map((d) => svg('path', { d }));
-      this.#disc.replaceChildren(svg('svg', { viewBox: '0 0 24 24', class: 'icon', 'aria-hidden': 'true' }, ...paths));
-    });
+    this.#drawSymbol = drawer(ui, (/** @type {Control['symbol']} */ symbol) => fill(this.#disc, icon(SYMBOLS[symbol])));
     this.#control = control;
     const onclick = () => {
       const { run, opensCamera = false } = this.#control;

@@ -5,7 +5,7 @@
 import { dialog } from '../dialogs.js';
 import { fill, h } from '../dom.js';
 import { drawer } from '../draw.js';
-import { badge } from '../list/tabs.js';
+import { countBadge } from '../list/pieces.js';
 import { entry, personContent, personValues, refill, searchField, whileOpen } from './controls.js';
 import { findPeople } from './find.js';
 import { PagedList } from './paged-list.js';
@@ -135,7 +135,7 @@ export class Book {
         'bell',
         t('requests.title'),
         () => showRequests(contacts),
-        badge(t, waiting, t('contacts.waiting', { n: waiting })),
+        countBadge(t, waiting, t('contacts.waiting', { n: waiting })),
       ),
       entry('invite', t('friend.find'), () => findPeople(contacts)),
       entry('people', t('new.groups'), () => page.actions.listGroups()),

@@ -11,6 +11,7 @@ import { matching } from '../../model/mentions.js';
 import { h, iconButton } from '../dom.js';
 import { drawer, rowDrawer } from '../draw.js';
 import { markedPreview } from '../preview.js';
+import { rowButton } from './pieces.js';
 
 /**
  * @typedef {import('../../model/types.js').Conversation} Conversation
@@ -172,12 +173,12 @@ export class Results {
     const { id, name } = face;
     const onclick = () => (isUser ? actions.write(id) : actions.start(key));
     const second = h('span', { class: 'chat-line' }, h('bdi', { dir: directionOf(line) }, line));
-    const words = h('span', { class: 'chat-text' }, h('span', { class: 'chat-name' }, name), second);
-    const props = { type: 'button', class: 'chat-open', part: 'list-item', tabindex: -1, onclick };
+    const first = h('span', { class: 'chat-name' }, name);
+    const button = rowButton({ part: 'list-item', onclick }, ui.avatar(face), first, second);
     const card =
       hasCard &&
       iconButton('person', ui.t('card.of', { name }), () => actions.card(id), { class: 'icon-button chat-card' });
-    return h('li', { class: 'chat-item', 'data-key': key }, h('button', props, ui.avatar(face), words), card);
+    return h('li', { class: 'chat-item', 'data-key': key }, button, card);
   }
 }
 

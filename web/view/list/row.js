@@ -14,6 +14,7 @@ import { pressed } from '../menu.js';
 import { markedPreview } from '../preview.js';
 import { progressIcon } from '../progress.js';
 import { typingText } from '../typing.js';
+import { badge, rowButton, spoken } from './pieces.js';
 
 /**
  * @typedef {import('../ui.js').Ui} Ui
@@ -75,12 +76,6 @@ export function newRow(ui, actions) {
   });
 }
 
-/** @param {string} text */
-const spoken = (text) => h('span', { class: 'sr-only' }, `, ${text}`);
-
-/** @param {string} text */
-const unspoken = (text) => h('span', { 'aria-hidden': 'true' }, text);
-
 /** @param {Parameters<typeof icon>[0]} symbol @param {string} text */
 const sign = (symbol, text) => h('span', { class: 'chat-sign', title: text }, icon(symbol), spoken(text));
 
@@ -101,15 +96,11 @@ function openButton(ui, values, actions) {
   const pin = values.isPinned && sign('pushpin', t('pinned'));
   const bottom = h('span', { class: 'chat-bottom' }, line(ui, values), pin, badges(ui, values));
   const props = {
-    type: 'button',
-    class: 'chat-open',
     part: isOpen ? 'list-item selected' : 'list-item',
-    tabindex: -1,
     'aria-current': isOpen && 'true',
     onclick: () => actions.open(key),
   };
-  const words = h('span', { class: 'chat-text' }, top, about, bottom);
-  return h('button', props, ui.avatar(peer, { online: isOnline }), words);
+  return rowButton(props, ui.avatar(peer, { online: isOnline }), top, about, bottom);
 }
 
 /** @param {Ui} ui @param {Values} values @param {RowActions} actions */
@@ -138,13 +129,10 @@ function line(ui, { typing, draft, progress, sender, direction, text }) {
 function badges({ t }, { isMentioned, isMarked, isMuted, unread, hasMoreUnread }) {
   const mention = t('list.mention');
   const marked = t('list.marked');
-  const count = [
-    unspoken(t.number(hasMoreUnread ? `${unread}+` : countText(unread))),
-    spoken(t('unread', { n: countText(unread) })),
-  ];
+  const count = t.number(hasMoreUnread ? `${unread}+` : countText(unread));
   return [
-    isMentioned && h('span', { class: 'badge', part: 'badge', title: mention }, unspoken('@'), spoken(mention)),
-    isMarked && h('span', { class: 'badge marked', part: 'badge', title: marked }, spoken(marked)),
-    unread > 0 && h('span', { class: isMuted ? 'badge quiet' : 'badge', part: 'badge' }, count),
+    isMentioned && badge('@', mention, { title: mention }),
+    isMarked && badge('', marked, { class: 'badge marked', title: marked }),
+    unread > 0 && badge(count, t('unread', { n: countText(unread) }), { class: isMuted ? 'badge quiet' : 'badge' }),
   ];
 }

@@ -5,29 +5,12 @@
 import { countText } from '../../model/conversation.js';
 import { fill, h, icon, setText } from '../dom.js';
 import { drawer } from '../draw.js';
+import { countBadge } from './pieces.js';
 
 /** @typedef {'chats' | 'contacts'} Tab */
 /**
  * @typedef {{shown: boolean, unread: number, waiting: number}} TabsModel `waiting`: requests that the user can answer
  */
-
-/**
- * A number, with a text for screen readers.
- * @param {import('../../language/language.js').Translate} t
- * @param {number} n
- * @param {string} text
- */
-export function badge(t, n, text) {
-  return (
-    n > 0 &&
-    h(
-      'span',
-      { class: 'badge', part: 'badge' },
-      h('span', { 'aria-hidden': 'true' }, t.number(countText(n))),
-      h('span', { class: 'sr-only' }, `, ${text}`),
-    )
-  );
-}
 
 export class Tabs {
   /** The place of the address book. */
@@ -95,7 +78,12 @@ export class Tabs {
     this.#bar.hidden = !shown;
     this.#chats.setAttribute('aria-pressed', String(isChats));
     this.#contacts.setAttribute('aria-pressed', String(!isChats));
-    fill(this.#chats, icon('chat'), t('list.title'), badge(t, unread, t('unread', { n: countText(unread) })));
-    fill(this.#contacts, icon('people'), t('contacts.title'), badge(t, waiting, t('contacts.waiting', { n: waiting })));
+    fill(this.#chats, icon('chat'), t('list.title'), countBadge(t, unread, t('unread', { n: countText(unread) })));
+    fill(
+      this.#contacts,
+      icon('people'),
+      t('contacts.title'),
+      countBadge(t, waiting, t('contacts.waiting', { n: waiting })),
+    );
   }
 }

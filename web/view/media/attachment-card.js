@@ -5,7 +5,7 @@
 import { h, icon } from '../dom.js';
 import { outLink } from '../links.js';
 
-/** @typedef {keyof typeof import('../icons.js').drawings} Symbol */
+/** @typedef {Parameters<typeof icon>[0]} Symbol */
 
 /** @param {Symbol} symbol @param {string} title @param {string[]} facts @param {string} href '': it is not a link */
 export function attachment(symbol, title, facts, href) {

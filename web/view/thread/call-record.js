@@ -3,6 +3,7 @@
  */
 
 import { outcomeText, recordOf, titleKey } from '../../model/calls.js';
+import { CAMERA, PHONE } from '../call/icons.js';
 import { attachmentParts } from '../media/attachment-card.js';
 import { h } from '../dom.js';
 
@@ -23,7 +24,7 @@ export const callRecord = ({ canCall, call }) => ({
     if (!values) return { kind: 'call', body: null };
 
     const { isVideo, outcome, title, fact, isButton } = values;
-    const inner = attachmentParts(isVideo ? 'camera' : 'phone', title, [fact]);
+    const inner = attachmentParts(isVideo ? CAMERA : PHONE, title, [fact]);
     const props = { class: 'attachment call-record', 'data-outcome': outcome };
     const buttonProps = { ...props, type: 'button', title: ui.t('call.again'), onclick: () => call(isVideo) };
     return { kind: 'call', body: isButton ? h('button', buttonProps, inner) : h('div', props, inner) };
