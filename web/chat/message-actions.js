@@ -66,7 +66,7 @@ export function messageActions(page) {
     canChange: (item) => store.rights.mayChange(item, store.now()),
     classes: Object.assign({}, ...page.features.all.map((feature) => feature.classes)),
     rights: () => store.rights,
-    moderation: (items) => page.features.menuEntries('message', items),
+    menuEntries: (items) => page.features.menuEntries('message', items),
     check: (items) => page.features.check(items),
     isInGroup: (item) => store.people.showsMembers(item),
     canForward: () => canForward(page),

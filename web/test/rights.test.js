@@ -40,7 +40,7 @@ function menu(granted, m, { now = m.time, hosted } = {}) {
     canWrite: () => canWrite(store, c),
     canChange: (item) => store.rights.mayChange(item, now),
     rights: () => store.rights,
-    moderation: (item) => moderation({ store, ui }).menuEntries.message(item),
+    menuEntries: (item) => moderation({ store, ui }).menuEntries.message(item),
     canForward: () => false,
     hasCards: () => false,
   };

@@ -60,7 +60,7 @@ export function hasActions(ui, row, actions) {
 /** @param {Ui} ui @param {Row} row @param {MessageActions} actions @returns {Generator<Action>} */
 function* entries(ui, row, actions) {
   // Any client can send a notice, so others can report and delete it.
-  if (row.as === 'line' && row.item.state === 'sent') yield* actions.moderation([row.item]);
+  if (row.as === 'line' && row.item.state === 'sent') yield* actions.menuEntries([row.item]);
   if (row.as !== 'bubble') return;
 
   const { item, what } = row.album?.[0] ?? row;
@@ -113,7 +113,7 @@ function* entries(ui, row, actions) {
 
   // The application knows no albums.
   yield* siteActions(ui.site.messageActions(row.item));
-  yield* actions.moderation(items);
+  yield* actions.menuEntries(items);
   if (!canAmend || !ui.has('reactions')) return;
   yield* REACTIONS.map((emoji) => ({ label: emoji, run: () => actions.react(item, emoji) }));
 }

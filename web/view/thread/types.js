@@ -54,7 +54,7 @@
  * @property {() => boolean} canWrite whether the user can write in the open conversation
  * @property {() => import('../../model/rights.js').Rights} rights
  * @property {(item: Item) => boolean} canChange whether the user can still edit or recall an own message
- * @property {(items: Item[]) => import('../menu.js').Action[]} moderation what the features add to the menu
+ * @property {(items: Item[]) => import('../menu.js').Action[]} menuEntries what the features add to the menu
  * @property {(items: Item[]) => Check | undefined} check the check mark of a message or an album, if it has one
  * @property {(item: Item) => void} reply
  * @property {(items: Item[]) => void} forward
