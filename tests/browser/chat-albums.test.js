@@ -8,6 +8,8 @@ import { Person, PHONE } from './support/person.js';
 import { drawn } from './support/picture.js';
 import { until } from '../support/wait.js';
 
+const UPLOADS = '**/v1/uploads';
+
 useChatPage();
 
 /** Waits until the page has one album, with these numbers of photos in its rows. */
@@ -32,6 +34,15 @@ function holdPictures() {
 async function actOnPhoto(photo, name) {
   await act(photo, 'Only this one…');
   await photo.page().getByRole('menuitem', { name, exact: true }).click();
+}
+
+/** Recalls the only album, which has `count` photos, and waits until one line is left of it. */
+async function recallAlbum({ page }, count) {
+  await act(page.locator('.album .message').first(), 'Recall');
+  const question = page.getByRole('dialog', { name: `Recall these ${count} messages for everyone?` });
+  await question.getByRole('button', { name: 'Recall' }).click();
+  await page.locator('.photo').first().waitFor({ state: 'detached' });
+  assert.equal(await page.locator('.line', { hasText: 'You recalled a message' }).count(), 1);
 }
 
 /** Chooses Cal in the dialog that forwards, and returns the next `count` messages that he gets. */
@@ -115,9 +126,36 @@ describe('an album', () => {
     await ben.page.getByRole('dialog').getByRole('button', { name: 'Delete' }).tap();
     await ben.page.locator('.photo').first().waitFor({ state: 'detached' });
     await hasAlbum(ava, [2, 2]);
-    await act(photo(ava, 1), 'Recall');
-    await ava.page.locator('.photo').first().waitFor({ state: 'detached' });
+    await recallAlbum(ava, 4);
     for (const one of [ava, ben]) await one.leave();
+  });
+
+  it('is recalled while it is being uploaded', async () => {
+    const hal = await Person.login('Hal');
+    await Person.server.token('ida', 'Ida');
+    await hal.begin('ida');
+    let begun = 0;
+    await hal.page.route(UPLOADS, (route) => ++begun === 1 && route.continue()); // later ones are never answered
+    const file = { name: 'lake.png', mimeType: 'image/png', buffer: await drawn(hal.page) };
+    await hal.page.setInputFiles('#file', Array(3).fill(file));
+    await hal.page.getByLabel('Caption').press('Enter');
+    await hasAlbum(hal, [1, 2]);
+    await recallAlbum(hal, 3);
+  });
+
+  it('is forwarded whole, although the loaded history ends within it', async (t) => {
+    const [jo, cal] = [await Person.login('Jo'), await connect(t, 'cal')];
+    const own = await connect(t, 'jo');
+    const content = { content: await thumbnail(jo.page, 80, 80) };
+    for (let n = 0; n < 4; n++) await own.send({ kind: 1, target: 'cal', type: 'RC:ImgMsg', content });
+    for (let n = 0; n < 28; n++)
+      await own.send({ kind: 1, target: 'cal', type: 'RC:TxtMsg', content: { content: `Line ${n}\n\nand more` } });
+    await jo.page.reload();
+    await jo.open('Cal');
+    await hasAlbum(jo, [2]);
+    await act(jo.page.locator('.album .message').first(), 'Forward');
+    await jo.page.getByRole('dialog').getByText('4 photos').waitFor();
+    await forwardToCal(jo, cal, 4);
   });
 });
 

@@ -101,6 +101,35 @@ export async function changeAll({ ui, unconfirmed }, change, items) {
 }
 
 /**
+ * Recalls one message at once, and several after a question.
+ *
+ * @param {Needs<'ui' | 'store' | 'uploads' | 'unconfirmed'>} page
+ * @param {Item[]} items
+ */
+export async function askAndRecall(page, items) {
+  const { ui } = page;
+  const question = ui.t('message.recall.several', { n: items.length });
+  if (items.length === 1 || (await confirm(ui, question, ui.t('message.recall')))) recall(page, items);
+}
+
+/**
+ * Recalls the messages that are sent, and drops the others.
+ *
+ * @param {Needs<'ui' | 'store' | 'uploads' | 'unconfirmed'>} page
+ * @param {Item[]} items
+ */
+export function recall(page, items) {
+  const { store, uploads } = page;
+  const sent = items.filter(({ state }) => state === 'sent');
+  const onTheWay = items.filter(({ state, upload }) => state === 'sending' && !upload);
+  for (const item of items) if (item.state === 'failed' || item.upload) uploads.drop(item);
+  changeAll(page, 'recall', sent);
+
+  // A message that the SDK already has cannot be stopped. It is recalled when the node has stored it.
+  if (onTheWay.length) store.addEventListener('change', () => recall(page, onTheWay), { once: true });
+}
+
+/**
  * Asks, and deletes the messages for this user.
  *
  * @param {Needs<'ui' | 'unconfirmed'>} page

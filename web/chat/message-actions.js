@@ -3,20 +3,17 @@
  * it.
  */
 
-import { askAndForward, askAndRemove, canForward, changeAll } from './batch.js';
+import { bubblesOf, wholeAlbum } from './albums.js';
+import { askAndForward, askAndRecall, askAndRemove, canForward } from './batch.js';
 import { beginEdit } from './edits.js';
-import { markAlbums } from '../model/albums.js';
-import { isHidden } from '../model/blocked.js';
 import { keyOf } from '../model/conversation.js';
 import { canWrite } from '../model/permission.js';
 import { audienceOf, referenceTo } from '../model/replies.js';
-import { rowsOf } from '../model/rows.js';
 import { parts } from '../parts.js';
 import { sameEmoji } from '../../sdk/js/host/values.js';
 import { pictureSource } from '../view/media.js';
 import { player } from '../view/media/player.js';
 import { previewIn } from '../view/preview.js';
-import { fitsAlbum } from '../view/thread/albums.js';
 
 /** @typedef {import('../model/types.js').Item} Item */
 /**
@@ -58,6 +55,12 @@ export function messageActions(page) {
     unconfirmed.change({ change: 'react', message: item, emoji, isOn: !isOn });
   }
 
+  /** @param {Item[]} items a message, or the loaded photos of an album @param {(page: Needs, all: Item[]) => unknown} act */
+  function onWhole(items, act) {
+    if (items.length === 1) act(page, items);
+    else page.navigation.whenLoaded(wholeAlbum(page, items), (all) => act(page, all));
+  }
+
   return {
     canWrite() {
       const c = store.conversations.get(store.open);
@@ -76,7 +79,7 @@ export function messageActions(page) {
     pinning,
     pin: (item) => page.contacts.loaded?.pin(item, pinning(item) === 'pin'),
     reactors: (item) => actions.reactors(item),
-    recall: (items) => changeAll(page, 'recall', items),
+    recall: (items) => onWhole(items, askAndRecall),
     waiting: (item) => unconfirmed.changeOf(item),
     retry: (item) => uploads.retry(item),
     drop: (item) => uploads.drop(item),
@@ -88,8 +91,8 @@ export function messageActions(page) {
     reply,
     edit: (item) => beginEdit(page, item),
     react,
-    remove: (items) => askAndRemove(page, items),
-    forward: (items) => askAndForward(page, items),
+    remove: (items) => onWhole(items, askAndRemove),
+    forward: (items) => onWhole(items, askAndForward),
     jump: (id) => page.navigation.show(id, t('quote.gone')),
     view: (item) => openViewer(page, item),
   };
@@ -102,12 +105,8 @@ export function messageActions(page) {
  */
 function openViewer(page, chosen) {
   const { ui, store } = page;
-  const rows = rowsOf(store.thread(keyOf(chosen.kind, chosen.target)), undefined, (item) =>
-    isHidden(item, store.people),
-  );
-  markAlbums(rows, (row) => fitsAlbum(ui, row));
+  const rows = bubblesOf(page, store.thread(keyOf(chosen.kind, chosen.target)));
   const viewable = rows.flatMap((row) => {
-    if (row.as !== 'bubble') return [];
     const { item, what } = row;
     const hasMedia =
       (what.as === 'image' && (what.url || pictureSource(what.data))) || (what.as === 'video' && what.url);

@@ -4,6 +4,9 @@
  * An album is not stored. Each photo is an ordinary message, so photos that other clients send form albums, too.
  */
 
+import { classOf } from './classes.js';
+
+/** @typedef {import('./types.js').Item} Item */
 /** @typedef {import('./rows.js').Row} Row */
 /** @typedef {import('./rows.js').Bubble} Bubble */
 
@@ -46,13 +49,18 @@ export const itemsOf = (row) => (row.album ?? [row]).map(({ item }) => item);
  */
 function continues({ item, what }, previous) {
   if (what.caption || what.quote) return false;
-  return (
-    item.from === previous.item.from &&
-    Math.abs(item.time - previous.item.time) <= MAX_PAUSE &&
-    what.forwardedFrom === previous.what.forwardedFrom &&
-    audienceKey(item) === audienceKey(previous.item)
-  );
+  return what.forwardedFrom === previous.what.forwardedFrom && areSentTogether(item, previous.item);
 }
 
-/** @param {import('./types.js').Item} item */
+/** Whether two neighbours are recalled photos of one album, as far as that is still known. @param {Item} a @param {Item} b */
+export function areRecalledTogether(a, b) {
+  const arePhotos = [a, b].every((item) => item.recalled && classOf(item)?.gallery === 'pictures');
+  return arePhotos && !a.admin === !b.admin && areSentTogether(a, b);
+}
+
+/** @param {Item} a @param {Item} b */
+const areSentTogether = (a, b) =>
+  a.from === b.from && Math.abs(a.time - b.time) <= MAX_PAUSE && audienceKey(a) === audienceKey(b);
+
+/** @param {Item} item */
 const audienceKey = (item) => JSON.stringify(item.to_users?.toSorted() ?? []);

@@ -3,6 +3,7 @@
  */
 
 import { daysAgo } from '../format.js';
+import { areRecalledTogether } from './albums.js';
 import { describe, isNotice } from './content.js';
 import { hasMembers, progress } from './conversation.js';
 
@@ -55,6 +56,9 @@ export function rowsOf(thread, conversation, hides) {
     const isHidden = hides?.(item);
     if (isHidden || isNotice(item, what)) {
       previous = null;
+      // The line of an album's last photo stands for all of them.
+      const above = rows.at(-1);
+      if (above?.as === 'line' && areRecalledTogether(above.item, item)) rows.pop();
       rows.push({ key, as: 'line', item, what, ...(isHidden && { isHidden }) });
       continue;
     }

@@ -2,8 +2,11 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { wholeAlbum } from '../chat/albums.js';
+import { recall } from '../chat/batch.js';
 import { markAlbums } from '../model/albums.js';
 import { rowsOf } from '../model/rows.js';
+import { annsStore, FakeClient, message, settle, ui } from './support/client.js';
 
 const NOON = new Date(2026, 0, 5, 12).getTime();
 
@@ -41,4 +44,46 @@ test('the photos of an album have the same sender, first author and audience', (
 test('a text, a recalled photo and a failed one end an album', () => {
   for (const other of [{ type: 'RC:TxtMsg' }, { recalled: true }, { mine: true, state: 'failed' }])
     assert.deepEqual(albumsOf({}, {}, other, {}, {}), ['01', '34']);
+});
+
+const photo = (n, over) => message(n, { type: 'RC:ImgMsg', content: { content: 'thumbnail' }, ...over });
+
+test('a recalled album leaves one line, unless another sender, a moderator or a text comes between', () => {
+  const linesOf = (...changes) => {
+    const items = changes.map((change, n) => photo(n, { recalled: true, ...change }));
+    return rowsOf({ items }, undefined).filter((row) => row.as === 'line').length;
+  };
+  assert.equal(linesOf({}, {}, {}), 1);
+  for (const other of [{ from: 'cy' }, { admin: true }, { type: 'RC:TxtMsg' }, { time: 70_000 }])
+    assert.equal(linesOf({}, {}, other, {}), 3);
+});
+
+test('an album is completed beyond both ends of the loaded history', async () => {
+  const store = annsStore();
+  const client = new FakeClient();
+  store.addHistory('1:bo', [photo(3), photo(4)], true, true);
+  const thread = Object.assign(store.thread('1:bo'), { detached: 'm004' });
+  client.pages = [{ messages: [message(1), photo(2)] }, { messages: [photo(5), message(6)] }];
+
+  const album = await wholeAlbum({ ui, store, client }, thread.items);
+  assert.deepEqual(
+    album.map(({ time }) => time),
+    [2, 3, 4, 5],
+  );
+});
+
+test('a recall drops the uploads of an album, and follows a photo that is on its way', async () => {
+  const store = annsStore();
+  const done = [];
+  const uploads = { drop: ({ local }) => done.push(`drop ${local}`) };
+  const unconfirmed = { change: async ({ message: { id } }) => void done.push(`recall ${id}`) };
+  const pending = (local, over) => store.addPending(photo(2, { local, ...over }));
+  const items = [photo(1, { state: 'sent' }), pending('a'), pending('b', { upload: {} })];
+
+  recall({ ui, store, uploads, unconfirmed }, items);
+  assert.deepEqual(done, ['drop b', 'recall m001']);
+  store.notify();
+  store.setSent('1:bo', 'a', photo(2, { mine: true }));
+  await settle();
+  assert.deepEqual(done.slice(2), ['recall m002']);
 });

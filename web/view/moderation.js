@@ -154,7 +154,9 @@ export function reportUser(page, user) {
 export async function remove(page, items) {
   const [item] = items;
   const { ui, sdk } = page;
-  if (await confirm(ui, ui.t('moderate.delete.confirm', { name: senderOf(page, item) }), ui.t('moderate.delete')))
+  const key = items.length === 1 ? 'moderate.delete.confirm' : 'moderate.delete.several';
+  const question = ui.t(key, { name: senderOf(page, item), n: items.length });
+  if (await confirm(ui, question, ui.t('moderate.delete')))
     await inTurn(items)((one) => sdk.moderation.delete(one)).catch((e) => ui.toast(explain(ui, e, REASONS)));
 }
 
@@ -168,7 +170,7 @@ export function penalise(page, { place, user, items = [], banned }, penalty) {
   /** @type {[string, string][]} */
   const durations = DURATIONS.map((seconds) => [String(seconds), spanText(ui, seconds)]);
   const duration = select(durations[0][0], [...durations, ['', t('penalty.endless')]]);
-  const deletion = option(t('penalty.delete'));
+  const deletion = option(items.length > 1 ? t('penalty.delete.several', { n: items.length }) : t('penalty.delete'));
   const purge = option(t('ban.purge'));
 
   formDialog(ui, {

@@ -197,7 +197,9 @@ export class ThreadView {
     const middle = found < 0 ? thread.items.length - 1 : found;
     const items = thread.items.slice(Math.max(0, middle - REACH), middle + REACH);
     const rows = rowsOf({ ...thread, items }, conversation, (item) => isHidden(item, this.store.people));
-    const [from, to] = this.#list.draw(rows, rows.findIndex((row) => itemOf(row) === thread.items[middle]));
+    // A recalled photo can lack a row of its own. The next one then stands for it.
+    const middleRow = found < 0 ? rows.length - 1 : rows.findIndex((row) => 'item' in row && row.item.id >= id);
+    const [from, to] = this.#list.draw(rows, middleRow);
     this.#above = from > 0 || items[0] !== thread.items[0];
     this.#below = to < rows.length || items.at(-1) !== thread.items.at(-1);
     this.#messages = this.#list.drawn.flatMap(({ row, li }) => ('item' in row ? [{ key: row.key, id: row.item.id, li }] : []));

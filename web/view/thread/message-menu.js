@@ -73,7 +73,8 @@ function* entries(ui, row, actions) {
     run: () => run(item),
   });
 
-  const isSent = items.every(isComplete);
+  const delivered = items.filter(isComplete);
+  const isSent = delivered.length === items.length;
   const uploading = items.filter(({ upload }) => upload);
   const isKnown = what.as !== 'unknown';
   const hasAudience = !(item.to_users?.length && actions.rights().forbids('directed'));
@@ -81,20 +82,24 @@ function* entries(ui, row, actions) {
   if (canQuote && actions.canWrite() && ui.has('reply')) yield entry('message.reply', 'reply', actions.reply);
   if (what.as === 'text') yield entry('message.copy', 'copy', () => copyText(ui, textOf(item) ?? ''));
 
+  const isRecord = isKnown && classOf(item)?.isRecord;
+  const isChangeable = (/** @type {Item} */ one) => one.mine && !one.locked && actions.canChange(one);
+  const canChange = !isRecord && delivered.length > 0 && delivered.every(isChangeable);
+  const recall = canChange && ui.has('recall') && entry('message.recall', 'undo', () => actions.recall(items), true);
+
   if (row.progress === 'failed') {
     if (needsFriend(item, actions)) yield entry('friend.ask', 'invite', actions.befriend);
     yield entry('retry', 'retry', actions.retry);
     yield entry('message.delete', 'trash', actions.drop, true);
-  } else if (uploading.length) yield entry('cancel', 'close', () => uploading.forEach(actions.drop));
+  } else if (recall && !isSent) yield recall;
+  else if (uploading.length) yield entry('cancel', 'close', () => uploading.forEach(actions.drop));
   if (!isSent) return;
 
-  const isRecord = isKnown && classOf(item)?.isRecord;
   const canForward = items.some((one) => isForwardable(ui, one)) && actions.canForward();
   if (canForward) yield entry('message.forward', 'forward', () => actions.forward(items));
 
   const isInRoom = item.kind === KIND.room;
   const canAmend = !isInRoom && actions.canWrite();
-  const canChange = !isRecord && items.every((one) => one.mine && !one.locked && actions.canChange(one));
   const canEdit =
     canAmend && canChange && item.origin !== 'server' && canRepeat(item) && !hasLongFraction(item.content);
   if (what.as === 'text' && canEdit && ui.has('edit')) yield entry('message.edit', 'compose', actions.edit);
@@ -108,7 +113,7 @@ function* entries(ui, row, actions) {
   if (!item.mine && (isInGroup || isInRoom) && actions.hasCards()) yield entry('card', 'person', actions.card);
   if (item.mine && isInGroup) yield entry('readers.show', 'eye', () => actions.readers(items[items.length - 1]));
   if (item.reactions?.length && ui.has('reactions')) yield entry('reactions.show', 'smile', actions.reactors);
-  if (canChange && ui.has('recall')) yield entry('message.recall', 'undo', () => actions.recall(items), true);
+  if (recall) yield recall;
   if (isRemovable(ui, item)) yield entry('message.remove', 'trash', () => actions.remove(items), true);
 
   // The application knows no albums.
