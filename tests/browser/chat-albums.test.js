@@ -84,6 +84,10 @@ describe('an album', () => {
     const time = await photo(ava, 0).locator('.meta').boundingBox();
     await ava.page.mouse.click(time.x + time.width / 2, time.y + time.height / 2);
     await ava.page.locator('.viewer-stage').waitFor();
+    await ava.page.locator('.viewer-next').press('Enter');
+    await ava.page.locator('.viewer-previous').press('Enter');
+    await ava.page.keyboard.press('Enter');
+    assert.equal(await ava.page.locator('.viewer:focus').count(), 1, 'it stays open at the first photo');
     await ava.page.keyboard.press('Escape');
     await photo(ava, 0).locator('img').click({ button: 'right' });
     await ava.page.getByRole('menuitem', { name: 'Reply' }).waitFor();
@@ -211,10 +215,14 @@ describe('a selection', () => {
       await hasCount(3);
       await page.keyboard.press('Shift+ArrowDown');
       await hasCount(1);
+      assert.equal(await page.locator('[role=checkbox][aria-checked=true]:focus').count(), 1);
       await page.keyboard.press('Space');
       await hasCount(0);
+      await page.keyboard.press('ArrowUp');
+      assert.equal(await page.locator('.album > [role=checkbox][aria-checked=false]:focus').count(), 1);
       await page.keyboard.press('Escape');
       await page.locator('#input').waitFor();
+      assert.equal(await page.locator('.album .message:focus').count(), 1);
 
       await act(user.message('one'), 'Select');
       await hasCount(1);

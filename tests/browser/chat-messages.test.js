@@ -50,7 +50,8 @@ describe('the chat page', () => {
     await una.page.reload();
     await una.marked('Or a tandem', 'Not sent');
     await Person.server.api('sensitiveword/delete', { word: 'tandem' });
-    await una.message('Or a tandem').getByRole('button', { name: 'Try again' }).click();
+    await una.message('Or a tandem').getByRole('button', { name: 'Try again' }).press('Enter');
+    await una.page.locator('.message:focus', { hasText: 'Or a tandem' }).waitFor();
     await una.say('Hello all');
     await until(() => [vic, wes].every((one) => one.texts().includes('Hello all')), 'both have the last message');
     assert.deepEqual(vic.texts().filter(Boolean), ['Good idea', 'A red one', 'Or a tandem', 'Hello all']);
@@ -93,6 +94,7 @@ describe('the chat page', () => {
 
     const search = ed.page.getByRole('searchbox');
     await search.fill('fay');
+    await announced(/[1-9] results?/);
     for (const key of ['Enter', 'ArrowDown', 'Escape'])
       await search.dispatchEvent('keydown', { key, isComposing: true });
     assert.deepEqual(

@@ -40,9 +40,10 @@ describe('contacts on the chat page', () => {
     await inspect(bo, 'requests-zh-phone');
     await press(bo.page.locator('.request'), '接受');
     await shows(bo.page.locator('.request-state'), ['已通过']);
+    await shows(bo.page.locator('#tab-contacts .badge'), []);
     await bo.page.goBack();
     await shows(book(bo).locator('.person-name'), ['Anna']);
-    await shows(bo.page.locator('#tab-contacts .badge'), []);
+    await shows(book(bo).locator('button:focus'), ['新的朋友与群通知']);
 
     await press(card, 'Remark');
     await write(ann, 'Plumber');

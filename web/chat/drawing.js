@@ -4,6 +4,7 @@
  */
 
 import { listen } from '../base/events.js';
+import { rememberFocus } from '../view/heir.js';
 
 /** @typedef {Set<import('../model/store.js').Part>} Changed the parts of the store that have changed since the last drawing */
 
@@ -60,6 +61,12 @@ export class Drawing {
     this.#changed = new Set();
     if (changed.has('all')) changed.add('people');
     if (changed.has('people')) changed.add('list').add('thread');
-    if (changed.size > 0 && this.root.isConnected) this.#draw(changed);
+    if (changed.size === 0 || !this.root.isConnected) return;
+
+    const { focused } = this.ui;
+    const returnFocus = rememberFocus(this.ui);
+    this.#draw(changed);
+    const { activeElement, body } = this.root.ownerDocument;
+    if (focused && !focused.isConnected && activeElement === body) returnFocus();
   }
 }

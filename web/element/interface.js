@@ -113,7 +113,7 @@ export class Interface {
 
   /** @param {Place} place */
   constructor({ element, parent, link, texts, scope, signal, hearsPerson, navigated, pushFailed, host }) {
-    const frame = h('div', { class: 'frame', tabindex: -1 });
+    const frame = h('div', { class: 'frame', role: 'group', tabindex: -1 });
     parent.append(frame);
     this.#element = element;
     this.#hearsPerson = hearsPerson;

@@ -3,6 +3,7 @@
  */
 
 import { h, iconButton, isComposing } from './dom.js';
+import { rememberFocus } from './heir.js';
 
 /** @typedef {import('./ui.js').Ui} Ui */
 
@@ -11,7 +12,7 @@ export class Dialog extends EventTarget {
   returnValue = '';
   /** The user has entered something, so a click beside the dialog does not close it. */
   hasInput = false;
-  #before;
+  #returnFocus;
   #veil;
 
   /**
@@ -27,7 +28,7 @@ export class Dialog extends EventTarget {
     this.element = element;
     this.blocking = blocking;
     ui.closeMenu?.();
-    this.#before = ui.focused;
+    this.#returnFocus = rememberFocus(ui);
     this.#veil = h('div', { class: 'veil', tabindex: -1 }, element);
     // A selection that begins in the dialog and ends beside it also causes a click.
     let isBeside = false;
@@ -55,8 +56,7 @@ export class Dialog extends EventTarget {
     this.#veil.remove();
     ui.dialogs = ui.dialogs.filter((one) => one !== this);
     this.#update();
-    const before = this.#before;
-    (before instanceof HTMLElement && before.isConnected ? before : ui.dialogs.at(-1)?.element ?? ui.frame).focus({ preventScroll: true });
+    this.#returnFocus();
     this.dispatchEvent(new Event('close'));
   }
 

@@ -47,7 +47,7 @@ function side(isPage, logoUrl) {
     'div',
     { class: 'side-head', part: 'list-header' },
     logo(logoUrl, 34),
-    h(isPage ? 'h1' : 'h2', { 'data-t': 'list.title' }),
+    h(isPage ? 'h1' : 'h2', { 'data-t': 'list.title', tabindex: isPage && -1 }),
     button('new', 'compose', 'list.new', { class: 'icon-button accent', 'data-feature': 'new-chat' }),
   );
   const search = h(
@@ -182,6 +182,7 @@ function composeRow() {
     h('input', { id: 'file', type: 'file', multiple: true, hidden: true }),
     h('textarea', {
       id: 'input',
+      'aria-describedby': 'subject-title subject-text',
       part: 'input',
       rows: 1,
       dir: 'auto',

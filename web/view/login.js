@@ -7,6 +7,8 @@ import { fill, h, setText } from './dom.js';
 /** @typedef {import('./ui.js').Ui} Ui */
 
 export class LoginView {
+  /** Whether it has asked the user for something. A stored login does not. */
+  #hadFocus = false;
   /** @type {'name' | 'token' | ''} */
   #mode = '';
   /** @type {{provider: import('../service/login.js').Provider, button: HTMLButtonElement}[]} */
@@ -135,6 +137,7 @@ export class LoginView {
   }
 
   #focus() {
+    this.#hadFocus = true;
     if (this.#invitation) this.accept.focus();
     else if (this.#isFolded) (this.#isSuspended ? this.retry : this.#providers[0].button).focus();
     else if (this.#mode) this.input.focus();
@@ -143,6 +146,14 @@ export class LoginView {
   hide() {
     this.root.hidden = true;
     this.input.value = '';
+    // The chat first chooses its screen.
+    if (this.#hadFocus) queueMicrotask(() => this.#focusChat());
+  }
+
+  /** A narrow page shows either the list's heading or the messages. */
+  #focusChat() {
+    const places = /** @type {NodeListOf<HTMLElement>} */ (this.ui.frame.querySelectorAll('#side h1, #log'));
+    [...places].find((place) => place.offsetParent)?.focus({ preventScroll: true });
   }
 
   /** Shows a status while the page waits for the server. @param {() => string} status */

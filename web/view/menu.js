@@ -4,6 +4,7 @@
 
 import { forward } from './direction.js';
 import { focusIn, h, icon } from './dom.js';
+import { rememberFocus } from './heir.js';
 
 /** @typedef {import('./ui.js').Ui} Ui */
 
@@ -30,7 +31,8 @@ export const siteActions = (entries) => entries.map(({ label, run }) => ({ label
 export function openMenu(ui, anchor, actions, label, subject) {
   ui.closeMenu?.();
   if (!actions.length) return;
-  const before = ui.focused;
+  const returnFocus = rememberFocus(ui);
+  const opener = anchor instanceof Element && anchor.ariaHasPopup ? anchor : null;
   const closed = new AbortController();
   const items = actions.map((a) => h('button', {
     type: 'button', role: 'menuitem', tabindex: -1, class: a.danger ? 'danger' : '',
@@ -46,10 +48,10 @@ export function openMenu(ui, anchor, actions, label, subject) {
     subject?.classList.remove('has-menu');
     closed.abort();
     ui.signal.removeEventListener('abort', leave);
-    if (anchor instanceof Element) anchor.setAttribute('aria-expanded', 'false');
+    opener?.setAttribute('aria-expanded', 'false');
     if (ui.closeMenu === leave) ui.closeMenu = null;
     ui.dispatchEvent(new Event('menu'));
-    if (giveBack && before instanceof HTMLElement && before.isConnected) before.focus({ preventScroll: true });
+    if (giveBack) returnFocus();
   }
   const leave = () => close();
   /** @param {Event} e */
@@ -69,7 +71,7 @@ export function openMenu(ui, anchor, actions, label, subject) {
   // Screen readers reach only what is within a landmark.
   [...ui.frame.querySelectorAll('#side, #thread')].findLast((pane) => pane.clientWidth > 0)?.append(menu);
   place(menu, ui.frame.getBoundingClientRect(), anchor instanceof Element ? anchor.getBoundingClientRect() : new DOMRect(anchor.x, anchor.y, 0, 0));
-  if (anchor instanceof Element) anchor.setAttribute('aria-expanded', 'true');
+  opener?.setAttribute('aria-expanded', 'true');
   subject?.classList.add('has-menu');
   ui.closeMenu = leave;
   ui.dispatchEvent(new Event('menu'));

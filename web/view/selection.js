@@ -137,13 +137,13 @@ export class SelectionView {
   /** @param {KeyboardEvent} e */
   #keydown(e) {
     const unit = this.#unitAt(e);
-    const step = e.shiftKey && { ArrowUp: -1, ArrowDown: 1 }[e.key];
+    const step = { ArrowUp: -1, ArrowDown: 1 }[e.key];
     const opensMenu = e.key === 'ContextMenu' || (e.key === 'F10' && e.shiftKey);
 
     if (e.key === 'Escape') this.#actions.close();
     else if (!unit) return;
     else if (e.key === ' ' || e.key === 'Enter') this.#actions.toggle(unit.items);
-    else if (step) this.#extend(unit, step);
+    else if (step) this.#move(unit, step, e.shiftKey);
     else if (opensMenu)
       this.#buttons.find(({ button }) => !button.hidden && !button.disabled)?.button.focus({ preventScroll: true });
     else return;
@@ -151,10 +151,10 @@ export class SelectionView {
     e.stopPropagation();
   }
 
-  /** @param {Unit} from @param {number} step */
-  #extend(from, step) {
+  /** @param {Unit} from @param {number} step @param {boolean} isExtending */
+  #move(from, step, isExtending) {
     const units = this.#units;
     const next = units[units.findIndex(({ li }) => li === from.li) + step];
-    if (next && this.#actions.extendTo(next.items)) focusIn(next.li, this.#log);
+    if (next && (!isExtending || this.#actions.extendTo(next.items))) focusIn(next.li, this.#log);
   }
 }

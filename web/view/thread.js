@@ -30,6 +30,8 @@ const EARLY = 400;
 const DIVIDER = 64;
 /** Messages before and after the visible ones that are considered. */
 const REACH = 500;
+/** The part of the log's height by which Page Up and Page Down scroll. */
+const PAGE = 0.875;
 
 /** @param {Row} row */
 const itemOf = (row) => ('item' in row ? row.item : undefined);
@@ -331,16 +333,33 @@ export class ThreadView {
 
   // ---- keyboard ----
 
+  /** @param {HTMLElement[]} rows */
+  #onScreen(rows) {
+    const view = this.log.getBoundingClientRect();
+    return rows.filter((li) => {
+      const { top, bottom } = li.getBoundingClientRect();
+      return top < view.bottom && bottom > view.top;
+    });
+  }
+
   /** The arrow keys select messages; Enter and the menu key open the actions of the selected one. @param {KeyboardEvent} e */
   #keydown(e) {
     const stops = /** @type {HTMLElement[]} */ ([...this.rows.querySelectorAll('.message, .line')]);
     const current = /** @type {HTMLElement | null} */ (this.ui.focused?.closest('.message, .line') ?? null);
-    // Without a selection, the keyboard begins at the last message on the screen.
-    const { bottom } = this.log.getBoundingClientRect();
-    const at = current ? stops.indexOf(current) : stops.findLastIndex((li) => li.getBoundingClientRect().top < bottom) + 1;
-    if (e.key === 'ArrowUp') focusIn(stops[Math.max(0, at - 1)], this.log);
+    const at = current ? stops.indexOf(current) : -1;
+    const page = { PageUp: -PAGE, PageDown: PAGE }[e.key];
+    // A slider, or a table that scrolls, needs Home and the page keys itself.
+    const isOnRow = this.ui.focused?.matches('.message, .line, .message-check');
+    if (e.key === 'ArrowUp') focusIn(current ? stops[Math.max(0, at - 1)] : this.#onScreen(stops).at(-1), this.log);
     else if (e.key === 'ArrowDown' && current) focusIn(stops[Math.min(stops.length - 1, at + 1)], this.log);
-    else if (e.key === 'End') {
+    else if (e.key === 'ArrowDown') {
+      const shown = this.#onScreen(stops);
+      focusIn(shown.find((li) => li.closest('.divider + *')) ?? shown[0], this.log);
+    } else if (e.key === 'Home' && isOnRow) focusIn(stops[0], this.log);
+    else if (page && isOnRow) {
+      this.log.scrollTop += page * this.log.clientHeight;
+      this.#onScreen(stops).at(page < 0 ? 0 : -1)?.focus({ preventScroll: true });
+    } else if (e.key === 'End') {
       this.toEnd();
       this.#messages.at(-1)?.li.focus({ preventScroll: true });
     } else if ((e.key === 'Enter' && this.ui.focused === current) || e.key === 'ContextMenu' || (e.key === 'F10' && e.shiftKey)) {

@@ -210,7 +210,7 @@ export class Ui extends EventTarget {
   /** Shows a notice for a few seconds. Screen readers read it. */
   toast = (/** @type {string} */ text) => {
     const el = this.#toast;
-    setText(el, text);
+    el.textContent = text; // also the same text, which then reports another event
     el.classList.toggle('shown', text !== '');
     clearTimeout(this.#toastTimer);
     this.#toastTimer = setTimeout(

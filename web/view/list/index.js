@@ -47,7 +47,13 @@ export class ListView {
     this.actions = actions;
 
     const rowActions = { open: actions.open, remove: actions.remove, menu: this.#openMenu.bind(this) };
-    this.#results = new Results(ui, store, actions, () => this.render());
+    this.#results = new Results(
+      ui,
+      store,
+      actions,
+      () => this.render(),
+      () => this.#announceCount(),
+    );
     this.#keys = new ListKeys(ui, list, rowActions);
     this.#drawRows = rowDrawer(() => newRow(ui, rowActions));
     this.#drawMore = drawer(ui, () => this.#moreRow());
@@ -72,6 +78,11 @@ export class ListView {
         e.preventDefault();
       } else if (e.key === 'Enter' && this.#results.query) this.#keys.buttons[0]?.click();
     });
+  }
+
+  #announceCount() {
+    const n = this.list.querySelectorAll('li:not(.search-all) > .chat-open').length;
+    this.ui.announce(this.ui.t('book.found', { n }));
   }
 
   clearSearch() {

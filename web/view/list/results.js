@@ -53,12 +53,14 @@ export class Results {
    * @param {import('../../model/store.js').Store} store
    * @param {SearchActions} actions
    * @param {() => void} changed
+   * @param {() => void} found the search is complete
    */
-  constructor(ui, store, actions, changed) {
+  constructor(ui, store, actions, changed, found) {
     this.ui = ui;
     this.store = store;
     this.actions = actions;
     this.changed = changed;
+    this.found = found;
     this.#drawError = drawer(ui, (/** @type {string} */ text) => this.#errorRow(text));
   }
 
@@ -91,6 +93,7 @@ export class Results {
     if (timer !== this.#timer) return;
     this.#isBusy = false;
     this.changed();
+    if (this.query && !this.#error) this.found();
   }
 
   /** A refusal means that this kind of results is not offered. @param {string} query @param {unknown} e */

@@ -97,6 +97,7 @@ function openButton(ui, values, actions) {
   const bottom = h('span', { class: 'chat-bottom' }, line(ui, values), pin, badges(ui, values));
   const props = {
     part: isOpen ? 'list-item selected' : 'list-item',
+    'data-focus': key,
     'aria-current': isOpen && 'true',
     onclick: () => actions.open(key),
   };

@@ -73,7 +73,7 @@ export class Viewer {
       class: 'icon-button viewer-previous',
     });
     this.#next = iconButton('next', t('viewer.next'), () => this.#step(1), { class: 'icon-button viewer-next' });
-    this.close = iconButton('close', t('close'), () => this.dialog.close(), { autofocus: true });
+    const close = iconButton('close', t('close'), () => this.dialog.close(), { autofocus: true });
 
     const props = {
       class: 'viewer',
@@ -81,7 +81,7 @@ export class Viewer {
       'aria-label': t('viewer.title'),
       onkeydown: (/** @type {KeyboardEvent} */ e) => this.#onKeyDown(e),
     };
-    const bar = h('div', { class: 'viewer-bar' }, this.#count, this.#zoomButtons, this.#save, this.close);
+    const bar = h('div', { class: 'viewer-bar' }, this.#count, this.#zoomButtons, this.#save, close);
     this.dialog = new Dialog(ui, h('dialog', props, this.#stage, this.#previous, this.#next, bar));
     followRecalls(this.dialog, list, (id) => id === list[this.index].id && this.#show());
     this.#listen();
@@ -109,7 +109,9 @@ export class Viewer {
     for (const button of this.#zoomButtons) button.hidden = what.as === 'video';
     this.#previous.hidden = this.index === 0;
     this.#next.hidden = this.index === this.list.length - 1;
-    if (focused instanceof HTMLElement && (focused.hidden || !focused.isConnected)) this.close.focus();
+    // Not to another button, which one Enter too many would press.
+    if (focused instanceof HTMLElement && (focused.hidden || !focused.isConnected))
+      this.dialog.element.focus({ preventScroll: true });
   }
 
   /**

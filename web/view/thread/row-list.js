@@ -168,7 +168,7 @@ export class RowList {
     arrange(this.#element, elements);
 
     // An element loses the focus when it is moved or removed.
-    if (!hadFocus || focused === ui.focused) return;
+    if (!hadFocus || this.#element.contains(ui.focused)) return;
     const successor = focused?.isConnected ? /** @type {HTMLElement} */ (focused) : neighbourOf(focused, earlier, rows);
     (successor ?? ui.byId('log', HTMLElement)).focus({ preventScroll: true });
   }
