@@ -7,9 +7,23 @@ import { until } from '../support/wait.js';
 import { holds, inspect, publish, useChatPage } from './support/chat-page.js';
 import { it } from './support/it.js';
 import { Person, PHONE } from './support/person.js';
+import { Visitor } from './support/site.js';
 import { assertPlays, listen, WIDE } from './support/voice.js';
 
 useChatPage();
+
+/** Runs in the page. `microphones` has the streams that the chat has opened. */
+function fakeMicrophone() {
+  window.microphones = [];
+  navigator.mediaDevices.getUserMedia = async () => {
+    const context = new AudioContext();
+    const [source, microphone] = [new OscillatorNode(context), context.createMediaStreamDestination()];
+    window.microphones.push(microphone.stream);
+    source.connect(microphone);
+    source.start();
+    return microphone.stream;
+  };
+}
 
 describe('voice', () => {
   it('the chat page plays AMR-WB with its length and pitch', async () => {
@@ -50,21 +64,13 @@ describe('voice', () => {
       );
     await page.evaluate(() => {
       const { fetch } = window;
-      window.microphones = [];
       const released = new Promise((resolve) => (window.release = resolve));
       window.fetch = async (url, options) => {
         if (/voice\/encode/.test(url)) await released;
         return fetch(url, options);
       };
-      navigator.mediaDevices.getUserMedia = async () => {
-        const context = new AudioContext();
-        const [source, microphone] = [new OscillatorNode(context), context.createMediaStreamDestination()];
-        window.microphones.push(microphone.stream);
-        source.connect(microphone);
-        source.start();
-        return microphone.stream;
-      };
     });
+    await page.evaluate(fakeMicrophone);
     await record();
     await inspect(gus, 'voice-sending-phone');
     await begin();
@@ -90,5 +96,21 @@ describe('voice', () => {
     await page.reload();
     await received(4);
     await gus.leave();
+  });
+
+  it('a running recording outlasts the removal of its element', async (t) => {
+    const token = await Person.server.token('ida');
+    await Person.server.token('jo');
+    const ida = await Visitor.of(t, `<hongyan-chat token="${token}" with="jo"></hongyan-chat>`);
+    const { page } = ida;
+    await page.evaluate(fakeMicrophone);
+    await page.locator('#record').click();
+    await until(async () => (await page.textContent('#record-time')) >= '0:01', 'a second is recorded');
+    await ida.run((chat) => void ((window.removed = chat), chat.remove()));
+    await holds(page, 'microphones.every((stream) => !stream.active)');
+    await page.evaluate('document.body.append(removed)');
+    await page.locator('.message').getByRole('button', { name: 'Try again' }).click();
+    await page.locator('.voice-play').waitFor();
+    await ida.leave();
   });
 });

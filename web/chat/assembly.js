@@ -99,7 +99,7 @@ export class Page {
     this.memory = new Memory(store, host.keeping);
     this.connection = new Connection(client, () => ping(client.node?.url || client.url));
     this.uploads = new Uploads(client, store, this.chat.sending, this.connection, this.queue, {
-      encode: async (samples, taken, signal) => (await parts.recorder()).encode(ui, samples, taken, signal),
+      encode: async (blob, taken, signal) => (await parts.recorder()).encode(ui, blob, taken, signal),
       askAgain: (isRecording) => ui.byId(isRecording ? 'record' : 'attach', HTMLElement).click(),
       shows: (key) => !store.only || key === store.only,
       // The element tells the SDK whom it expects.

@@ -97,6 +97,7 @@ function composerOf(needs, thread, slowMode) {
     typing: (what) => chat.typing.send(what),
     obstacle: () => (slowMode.wait ? slowMode.text : ''),
     draft: (key, draft, mentions) => memory.setDraft(key, draft, mentions),
+    draftOf: (key) => store.conversations.get(key)?.draft ?? '',
     mentions: (key, draft) => memory.mentions(key, draft),
     members: () => actions.mentionable(),
     loadMembers: () => groups.loadManyMembers(store.open).catch(() => {}),

@@ -50,6 +50,8 @@ export function unsent(needs) {
       for (const c of store.conversations.values()) if (c.draft && store.isRemoved(c)) memory.setDraft(c.key, '');
     },
 
+    stop: () => views.composer?.interruptRecording(),
+
     isBusy() {
       if (uploads.busy || !unconfirmed.isEmpty || views.composer?.isBusy) return true;
 

@@ -28,6 +28,8 @@ export class People {
   #known = new Map();
   /** From a snapshot, so they are requested again. @type {Map<string, Person>} */
   #remembered = new Map();
+  /** From lists of chatrooms. They are not registered, so no request finds them. @type {Map<string, Person>} */
+  #visitors = new Map();
   /** From the application. They take precedence. @type {Map<string, Partial<Person>>} */
   #supplied = new Map();
   /** The user's own names for friends. @type {Map<string, string>} */
@@ -68,13 +70,22 @@ export class People {
 
   /** @param {Iterable<Person>} people */
   add(people) {
-    for (const p of people) this.#known.set(p.id, { id: p.id, name: p.name || p.id, portrait: p.portrait || '' });
+    for (const p of people) {
+      this.#known.set(p.id, { id: p.id, name: p.name || p.id, portrait: p.portrait || '' });
+      this.#visitors.delete(p.id);
+    }
     this.#changed();
   }
 
   /** @param {{id: string, name?: string, portrait?: string}[]} people */
   supply(people) {
     for (const { id, name, portrait } of people) this.#supplied.set(id, { ...(name && { name }), ...(portrait && { portrait }) });
+    this.#changed();
+  }
+
+  /** @param {{user: string, name?: string}[]} members of a chatroom. Only visitors have a name */
+  addVisitors(members) {
+    for (const { user: id, name } of members) if (name) this.#visitors.set(id, { id, name, portrait: '' });
     this.#changed();
   }
 
@@ -103,7 +114,7 @@ export class People {
 
   /** A user without remark and nickname. @param {string} id @returns {Person} */
   own(id) {
-    return this.withSupplied(id === this.me.id ? this.me : this.#known.get(id) ?? this.#remembered.get(id) ?? { id, name: id, portrait: '' });
+    return this.withSupplied(id === this.me.id ? this.me : this.#known.get(id) ?? this.#remembered.get(id) ?? this.#visitors.get(id) ?? { id, name: id, portrait: '' });
   }
 
   /** @param {Person} person as the server has it @returns {Person} with the name and the picture that the application has supplied */

@@ -150,9 +150,10 @@ export class Queue {
     if (this.#storage.getItem(HAS_FILES)) this.#transact('readwrite', (table) => table.delete(id));
   }
 
-  /** Removes the entries of this chat, because the user logs out. */
+  /** Removes the entries of this chat, and takes no further ones, because the user logs out. */
   clear() {
     for (const id of this.#own.keys()) this.remove(id);
+    this.stop();
   }
 
   /** Leaves an entry to the next chat that wants it, which can be this one. @param {string} id */

@@ -90,6 +90,7 @@ export class Rooms extends EventTarget {
   async loadMembers(target) {
     const { total, members } = await this.client.roomInfo(target, { limit: MEMBERS, newest: true });
     const users = members.map((m) => m.user);
+    this.store.people.addVisitors(members);
     this.store.people.setGroup(keyOf(KIND.room, target), { total, users });
     return users;
   }

@@ -42,7 +42,7 @@ import { essenceOf, mustWait } from './upload-rules.js';
 /**
  * @typedef {object} Recording
  * @property {number} duration seconds
- * @property {Blob} samples
+ * @property {Blob} blob in the format in which the browser records
  * @property {boolean} [isInterrupted] the user has left it without sending it, so it stays as not sent
  */
 
@@ -67,7 +67,7 @@ import { essenceOf, mustWait } from './upload-rules.js';
 
 /**
  * @typedef {object} Helpers
- * @property {(samples: Blob, taken: number, signal: AbortSignal) => Promise<string>} encode lets a node convert a
+ * @property {(blob: Blob, taken: number, signal: AbortSignal) => Promise<string>} encode lets a node convert a
  *   recording for a message in which other fields take `taken` bytes. Fails with `network` if no node has responded
  * @property {(isRecording: boolean) => void} askAgain lets the user choose a file, or record
  * @property {(key: string) => boolean} shows whether the user can open a conversation in this chat
@@ -207,22 +207,22 @@ export class Uploads {
    * @param {object} [fields] of its content
    * @param {SendOptions} [options]
    */
-  sendRecording(key, { duration, samples, isInterrupted }, fields = {}, options = {}) {
+  sendRecording(key, { duration, blob, isInterrupted }, fields = {}, options = {}) {
     const item = this.chat.addPending(key, 'RC:VcMsg', { ...fields, content: '', duration }, options);
     if (!item) return;
 
-    const job = this.#recordingJob(item, samples);
-    this.#add(job, samples);
+    const job = this.#recordingJob(item, blob);
+    this.#add(job, blob);
     if (!isInterrupted) return this.#begin(job, this.#queue.catchUp(key));
 
     job.stage = 'stopped';
     this.#goOn(job, { ...this.#entryOf(job), error: 'recording_interrupted' });
   }
 
-  /** @param {Item} item @param {Blob} samples @returns {Job} */
-  #recordingJob(item, samples) {
+  /** @param {Item} item @param {Blob} blob @returns {Job} */
+  #recordingJob(item, blob) {
     const run = async (/** @type {Transfer} */ { signal }) => {
-      const sound = await this.#helpers.encode(samples, sizeOf(item.content), signal);
+      const sound = await this.#helpers.encode(blob, sizeOf(item.content), signal);
       return { ...item.content, content: sound };
     };
     return { ...newJob(item, 'queued'), file: { name: '', field: 'content', size: 0, isRecording: true }, run };

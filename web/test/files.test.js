@@ -81,7 +81,7 @@ function uploading() {
     });
   const connection = new Connection(client, async () => {});
   const { sending } = messaging(client, store, () => 'away');
-  const encode = async (samples, _, signal) => (await client.upload(samples, { signal })).content;
+  const encode = async (blob, _, signal) => (await client.upload(blob, { signal })).content;
   const { uploads } = queueOf({ client, store, sending, connection, helpers: { encode } });
   const { key } = store.conversation(1, 'bo');
   const send = (name, more) =>
@@ -93,7 +93,7 @@ function uploading() {
       field: 'fileUrl',
       ...more,
     });
-  const record = () => uploads.sendRecording(key, { duration: 1, samples: new Blob(['1234']) });
+  const record = () => uploads.sendRecording(key, { duration: 1, blob: new Blob(['1234']) });
   const setLost = (lost) => Object.assign(connection, { lost }).dispatchEvent(new Event('change'));
   return {
     uploads,

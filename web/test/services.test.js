@@ -248,3 +248,11 @@ test('a silent connection is found with a request, and checked until it works ag
   await settle();
   assert.equal(connection.lost, false);
 });
+
+test('a visitor has the name from the list of a chatroom, although no request finds it', async () => {
+  const { client, store } = services();
+  client.answers.roomInfo = { total: 1, members: [{ user: 'v-81', name: 'Gus' }] };
+  client.answers.users = new Map();
+  await new Names(client, store).load(await new Rooms(client, store, storage()).loadMembers('live'));
+  assert.equal(store.people.name('v-81'), 'Gus');
+});

@@ -29,7 +29,7 @@ async function chatIn(
   const chat = messaging(client, store, () => 'away');
   store.people.me.id = user;
   if (only) store.only = only;
-  const encode = async (samples) => `amr of ${await samples.text()}`;
+  const encode = async (blob) => `amr of ${await blob.text()}`;
   const connection = new Connection(client, async () => {});
   const helpers = { encode, firstSession };
   const queue = queueOf({ client, store, sending: chat.sending, connection, browser, tab, helpers });
@@ -48,7 +48,7 @@ async function chatIn(
     uploads,
     unconfirmed,
     store,
-    record: (sound, more) => uploads.sendRecording(key, { duration: 1, samples: new Blob([sound]), ...more }),
+    record: (sound, more) => uploads.sendRecording(key, { duration: 1, blob: new Blob([sound]), ...more }),
     stop,
     attach: (name, type = 'RC:ImgMsg', size = 4) =>
       uploads.send(key, { blob: new Blob([new Uint8Array(size)]), name, type, content: {}, field: 'imageUri' }),

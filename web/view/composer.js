@@ -43,6 +43,7 @@ import { askFiles } from './composer/send-files.js';
  * @property {(what: string) => void} typing
  * @property {() => string} obstacle why the user has to wait before the next message, or ''
  * @property {(key: string, draft: string, mentions: Mention[]) => void} draft
+ * @property {(key: string) => string} draftOf
  * @property {(key: string, draft: string) => Mention[]} mentions those of a stored draft
  * @property {() => import('./mention-list.js').Person[]} members whom the message can mention
  * @property {() => Promise<unknown>} loadMembers loads more of them, in a large group
@@ -130,7 +131,6 @@ export class Composer {
       e.preventDefault();
       this.#endRecording();
     });
-    ui.signal.addEventListener('abort', () => this.discardRecording());
     this.#dropping();
     this.resize();
   }
@@ -168,7 +168,7 @@ export class Composer {
     return { ...edit, text: this.input.value, mentions: this.mentions.chosen };
   }
 
-  /** Shows a draft that another tab has changed. @param {string} key @param {string} draft */
+  /** Shows a draft that has changed outside the field, such as in another tab. @param {string} key @param {string} draft */
   draftChanged(key, draft) {
     if (key !== this.#key) return;
     const mentions = this.actions.mentions(key, draft);
@@ -306,16 +306,24 @@ export class Composer {
 
   // ---- files ----
 
-  /** @param {File[]} files */
+  /** The caption is the end of the draft until it is sent, so it outlasts its dialog. @param {File[]} files */
   async #attach(files) {
     const key = this.#key;
+    let kept = '';
+    const keep = (/** @type {string} */ typed) => {
+      const draft = this.actions.draftOf(key); // another tab can have changed it
+      const start = draft.endsWith(kept) ? draft.slice(0, draft.length - kept.length) : draft;
+      kept = start && typed ? `\n${typed}` : typed;
+      this.actions.draft(key, start + kept, this.actions.mentions(key, draft));
+    };
     this.#dialogs++;
-    const { files: chosen, caption, next } = await askFiles(this.ui, files).finally(() => this.#dialogs--);
+    const { files: chosen, caption, next } = await askFiles(this.ui, files, keep).finally(() => this.#dialogs--);
+    if (chosen.length) keep(next);
+    this.draftChanged(key, this.actions.draftOf(key));
     if (chosen.length) {
       const { fields, options } = this.#takeReply(key);
       this.actions.attach(key, chosen, { ...fields, ...(caption && { caption }) }, options);
     }
-    if (next) this.insert(next);
     this.#focus.resume();
   }
 
@@ -400,31 +408,32 @@ export class Composer {
     byId('record-send', HTMLButtonElement).focus();
   }
 
-  async #sendRecording(isInterrupted = false) {
+  async #sendRecording() {
     const { t, toast } = this.ui;
     const recorder = this.#recorder;
     if (!recorder) return;
     const [key, finished] = [this.#key, recorder.finish()];
-    if (!isInterrupted) this.#sentAt = performance.now();
+    this.#sentAt = performance.now();
     this.#endRecording();
     try {
-      const recording = await finished;
-      const { fields, options } = this.#takeReply(key);
-      this.actions.record(key, { ...recording, isInterrupted }, fields, options);
+      this.#queueRecording(key, await finished);
     } catch (e) {
-      if (isInterrupted) return;
       toast(t(`record.${code(e) === 'unknown' ? 'failed' : code(e)}`));
     }
   }
 
   /** Turns the microphone off. What it has recorded stays in its conversation as a message that is not sent. */
   interruptRecording() {
-    this.#sendRecording(true);
+    if (!this.#recorder) return;
+    const recording = this.#recorder.interrupt();
+    this.#endRecording();
+    if (recording) this.#queueRecording(this.#key, recording);
   }
 
-  /** Turns the microphone off, if it is on. */
-  discardRecording() {
-    if (this.#recorder) this.#endRecording();
+  /** @param {string} key @param {import('../service/uploads.js').Recording} recording */
+  #queueRecording(key, recording) {
+    const { fields, options } = this.#takeReply(key);
+    this.actions.record(key, recording, fields, options);
   }
 
   #endRecording() {

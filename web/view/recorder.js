@@ -14,6 +14,12 @@ const MAX_SECONDS = 60;
 /** The recorder returns its data in parts of this duration, ms. */
 const SLICE = 200;
 
+/** @param {number} seconds */
+const wholeSeconds = (seconds) => Math.max(1, Math.min(MAX_SECONDS, Math.round(seconds)));
+
+/** @param {Blob} blob of a `Recording` */
+const samplesIn = async (blob) => samplesOf(new Uint8Array(await blob.arrayBuffer()));
+
 /** Explains why there is no recording. */
 export class RecordError extends Error {
   /** @param {'denied' | 'missing' | 'insecure' | 'unsupported' | 'failed' | 'short'} code */
@@ -101,10 +107,24 @@ export class Recorder extends EventTarget {
     if (!this.#recorder) throw new RecordError('failed');
     this.#halt();
     await this.#stopped;
-    if (this.seconds < 0.6 || !this.#parts.length) throw new RecordError('short');
-    const samples = await samplesOf(new Uint8Array(await new Blob(this.#parts).arrayBuffer()));
-    const duration = Math.max(1, Math.min(MAX_SECONDS, Math.round(samples.length / AMR_RATE)));
-    return { duration, samples: new Blob([samples.slice()]) };
+    if (this.#isShort) throw new RecordError('short');
+    const blob = new Blob(this.#parts);
+    const samples = await samplesIn(blob);
+    return { duration: wholeSeconds(samples.length / AMR_RATE), blob };
+  }
+
+  /**
+   * Ends the recording without waiting for its last part, because a chat that ends can store only what it has now.
+   *
+   * @returns {import('../service/uploads.js').Recording | null} null: there is nothing to keep
+   */
+  interrupt() {
+    this.#halt();
+    return this.#isShort ? null : { duration: wholeSeconds(this.seconds), blob: new Blob(this.#parts), isInterrupted: true };
+  }
+
+  get #isShort() {
+    return this.seconds < 0.6 || !this.#parts.length;
   }
 
   cancel() {
@@ -117,11 +137,11 @@ export class Recorder extends EventTarget {
  * Lets a node convert a recording.
  *
  * @param {Ui} ui
- * @param {Blob} samples of a `Recording`
+ * @param {Blob} blob of a `Recording`
  * @param {number} taken bytes of the message's other fields
  * @param {AbortSignal} signal
  * @returns {Promise<string>} AMR in base64
  */
-export async function encode(ui, samples, taken, signal) {
-  return toBase64(await toAmr(ui, new Float32Array(await samples.arrayBuffer()), taken, signal));
+export async function encode(ui, blob, taken, signal) {
+  return toBase64(await toAmr(ui, await samplesIn(blob), taken, signal));
 }

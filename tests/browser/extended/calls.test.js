@@ -109,10 +109,10 @@ test('a call goes on without a camera, keeps screen and sound on, and returns th
   await hal.page.locator('.call-record[data-outcome="missed"]').waitFor();
 
   await hal.page.locator('#record').click();
-  await hal.page.locator('#recording').waitFor();
+  await until(async () => (await hal.page.textContent('#record-time')) >= '0:01', 'a second is recorded');
   await dial(gus);
   await button(hal.page, 'Accept').click();
-  await toastOfHal('The recording was discarded');
+  await hal.page.getByText('The recording was interrupted').first().waitFor({ state: 'attached' });
   await button(gus.page, 'Hang up').click();
   await hasNoCall(hal);
 

@@ -128,7 +128,7 @@ async function penaltiesCard(view, first) {
   const list = await pagedTable(load, {
     columns: [t('column.person'), t('column.user'), t('column.state'), ''],
     cells: (user) => [
-      userLink(view, user.id, user.name),
+      userLink(view, user.id, user.name || first.members.find(({ id }) => id === user.id)?.name),
       code(user.id),
       penaltyBadges(user),
       actions(roomPenaltyButtons(view, room, user)),

@@ -218,8 +218,7 @@ export class CallView {
     const page = this.#page;
     const { key } = page.store.conversation(call.kind, call.target);
     this.#stopPlayer();
-    if (page.views.composer?.recording.hidden === false) page.ui.toast(page.ui.t('record.discarded'));
-    page.views.composer?.discardRecording();
+    page.views.composer?.interruptRecording();
     this.#markRead(call);
     keepScreenOn(removal.signal);
 

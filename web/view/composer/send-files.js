@@ -22,10 +22,11 @@ const LOAD_PAUSE = 1000;
  *
  * @param {Ui} ui
  * @param {File[]} files
+ * @param {(text: string) => void} keep gets all that the user has typed in the dialog, after each change
  * @returns {Promise<{files: Attachment[], caption: string, next: string}>} what the user wants to send. `next`: the text
  *   that was typed after an early Enter, for the message field
  */
-export function askFiles(ui, files) {
+export function askFiles(ui, files, keep) {
   const { t } = ui;
   /** In the order of `files`. @type {Attachment[]} */
   const prepared = [];
@@ -80,7 +81,8 @@ export function askFiles(ui, files) {
 
   const cancel = h('button', { type: 'button', class: 'button', onclick: () => el.close() }, t('cancel'));
   const buttons = h('div', { class: 'dialog-actions' }, cancel, send);
-  const form = h('form', { onsubmit: submit }, list, originals, status, caption, next, buttons);
+  const oninput = () => keep([caption.value, next.value].filter(Boolean).join('\n'));
+  const form = h('form', { onsubmit: submit, oninput }, list, originals, status, caption, next, buttons);
   const el = dialog(ui, 'photo-dialog', t(titleKey(files)), form);
 
   const isTooLong = () => caption.value.length > MAX_CAPTION;
