@@ -12,6 +12,7 @@ export const parts = {
   list: () => import('./chat/list-pane.js'),
   conversation: () => import('./chat/conversation-pane.js'),
   dialogs: () => import('./view/rare-dialogs.js'),
+  selection: () => import('./chat/selecting.js'),
   search: () => import('./view/search.js'),
   pictures: () => import('./view/media/gallery.js'),
   attachments: () => import('./view/composer/attachments.js'),

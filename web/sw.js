@@ -29,6 +29,7 @@ const PARTS = [
   'conversation',
   'contacts',
   'dialogs',
+  'selection',
   'pictures',
   'attachments',
   'emoji',

@@ -64,6 +64,16 @@ test('the SDK is one file of at most 50 kB, and its calls are another', async (t
   assert.ok(!(new Error('other') instanceof HongyanError));
 });
 
+test('the list of the element needs at most 170 kB', async (t) => {
+  const paths = ['chat.js', 'chat/lean/element.js', 'chat/lean/list.js', 'chat/texts/en.js'];
+  const scripts = await Promise.all(paths.map((path) => text(`/sdk/${path}`)));
+  assert.match(scripts[2], /class ListView/);
+
+  const size = scripts.reduce((sum, script) => sum + brotliCompressSync(script).length, 0);
+  t.diagnostic(`${size} bytes`);
+  assert.ok(size <= 170_000, `${size} bytes`);
+});
+
 test('a part uses the modules of its page only if that has them, and has its version', async (t) => {
   const page = await text('/app.js');
   const lean = await text('/sdk/chat/lean/page.js');

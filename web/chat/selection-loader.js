@@ -1,23 +1,23 @@
 /**
- * The feature with which users select several messages. It loads view/selecting.js on first use.
+ * The feature with which users select several messages. It loads selecting.js on first use.
  */
 
 import { isSelectable } from '../model/selection.js';
-import { askAndForward, askAndRemove, canForward, summaryOf } from './batch.js';
+import { parts } from '../parts.js';
 
 /**
- * @param {import('../view/selecting.js').Needs} needs
+ * @param {import('./selecting.js').Needs & import('./assembly.js').Needs<'navigation'>} needs
  * @returns {import('./features.js').Feature}
  */
 export function selection(needs) {
   const { ui, store } = needs;
-  /** @type {import('../view/selecting.js').Selecting | undefined} */
+  /** @type {import('./selecting.js').Selecting | undefined} */
   let loaded;
 
   /** @param {import('../model/types.js').Item[]} items */
   function begin(items) {
-    needs.actions.withDialogs(({ Selecting }) => {
-      loaded ??= new Selecting(needs, { askAndForward, askAndRemove, canForward, summaryOf });
+    needs.navigation.whenLoaded(parts.selection(), ({ Selecting }) => {
+      loaded ??= new Selecting(needs);
       loaded.begin(items);
     });
   }

@@ -6,14 +6,14 @@ import { fullTime } from '../format.js';
 import { describe } from '../model/content.js';
 import { textOf } from '../model/replies.js';
 import { isSelectable, MAX_SELECTED, Selection } from '../model/selection.js';
-import { copyText } from './clipboard.js';
-import { audienceMark, previewIn } from './preview.js';
-import { SelectionView } from './selection.js';
-import { isForwardable, isRemovable } from './thread/message-menu.js';
+import { copyText } from '../view/clipboard.js';
+import { audienceMark, previewIn } from '../view/preview.js';
+import { SelectionView } from '../view/selection.js';
+import { isForwardable, isRemovable } from '../view/thread/message-menu.js';
+import { askAndForward, askAndRemove, canForward, summaryOf } from './batch.js';
 
 /** @typedef {import('../model/types.js').Item} Item */
-/** @typedef {Pick<typeof import('../chat/batch.js'), 'askAndForward' | 'askAndRemove' | 'canForward' | 'summaryOf'>} Batch */
-/** @typedef {import('../chat/assembly.js').Needs<'ui' | 'store' | 'views' | 'chat' | 'actions' | 'unconfirmed'>} Needs */
+/** @typedef {import('./assembly.js').Needs<'ui' | 'store' | 'views' | 'chat' | 'actions' | 'unconfirmed'>} Needs */
 
 /**
  * Messages as text for the clipboard, each below its sender and time. Others can read it, so it has no remarks.
@@ -33,21 +33,19 @@ export class Selecting {
   /** @type {{key: string, selection: Selection} | undefined} */
   #open;
   #needs;
-  #batch;
   #view;
 
-  /** @param {Needs} needs @param {Batch} batch */
-  constructor(needs, batch) {
+  /** @param {Needs} needs */
+  constructor(needs) {
     const close = () => this.close();
     this.#needs = needs;
-    this.#batch = batch;
     this.#view = new SelectionView(needs.ui, {
       rows: () => needs.views.thread?.drawnRows ?? [],
       toggle: (items) => this.#change('toggle', items),
       extendTo: (items) => this.#change('extendTo', items),
-      forward: () => batch.askAndForward(needs, this.#items, close),
+      forward: () => askAndForward(needs, this.#items, close),
       copy: () => copyText(needs.ui, transcriptOf(needs, this.#items)),
-      remove: () => batch.askAndRemove(needs, this.#items, close),
+      remove: () => askAndRemove(needs, this.#items, close),
       close,
     });
   }
@@ -95,14 +93,14 @@ export class Selecting {
     return items.every((item) => isSelectable(item, this.#needs.store.people));
   }
 
-  /** @param {Item[]} items @returns {import('./thread/types.js').Check | undefined} */
+  /** @param {Item[]} items @returns {import('../view/thread/types.js').Check | undefined} */
   check(items) {
     if (!this.#open || !this.#areSelectable(items)) return undefined;
 
     const sender = this.#needs.store.people.name(items[0].from, this.#open.key);
     return {
       state: this.#open.selection.stateOf(items),
-      label: `${sender}: ${this.#batch.summaryOf(this.#needs, items)}`,
+      label: `${sender}: ${summaryOf(this.#needs, items)}`,
     };
   }
 
@@ -117,7 +115,7 @@ export class Selecting {
     this.#view.draw({
       count: items.length,
       forward: {
-        isOffered: this.#batch.canForward(this.#needs),
+        isOffered: canForward(this.#needs),
         isReady: items.some((item) => isForwardable(ui, item)),
       },
       copy: { isOffered: true, isReady: items.length > 0 },
