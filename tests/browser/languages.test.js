@@ -33,6 +33,14 @@ describe('the language of the element', () => {
       requested().filter((name) => name.startsWith('texts/')),
       ['texts/de.js'],
     );
+
+    // Only the first request finds an open connection, which the largest file uses best.
+    const [code, texts] = await page.evaluate(() =>
+      ['lean/element.js', 'texts/de.js'].map(
+        (file) => performance.getEntriesByType('resource').find(({ name }) => name.endsWith(file)).startTime,
+      ),
+    );
+    assert.ok(code <= texts, 'the code is requested before the texts');
     await visitor.leave();
   });
 

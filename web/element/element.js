@@ -490,6 +490,9 @@ export class HongyanChat extends Additions {
 
     const lacksId = () => !this.#only && ADDRESS_NAMES.some((name) => this.hasAttribute(name));
     this.#runs.update(this, lacksId);
+
+    // The code loads while the session begins. It is larger than the texts, so it gets the connection that is open.
+    if (this.#isShown && this.#run && !this.#run.loading) this.#loader.prepare();
     if (this.isConnected) this.#loader.updateTexts();
 
     if (this.#run) this.#updateRun(this.#run);
@@ -499,7 +502,6 @@ export class HongyanChat extends Additions {
   /** Passes the attributes and properties on to the session and the chat. @param {Run} run */
   #updateRun(run) {
     run.session.link.keepPush(this.#keepsPush);
-    if (this.#isShown && !run.loading) this.#loader.prepare(); // while the session begins
     // Only the chat keeps the snapshot up to date, so a closed one is loaded for it.
     const isNeededForPush = run.who && !run.loading && this.#runs.push.needsChat(run.session.link.url);
     const needsChat = this.#isShown || run.offlineUser !== null || isNeededForPush;
