@@ -7,6 +7,7 @@ import { holds, inspect } from './support/chat-page.js';
 import { accept, start, useBrowser } from './support/invitations.js';
 import { it } from './support/it.js';
 import { PHONE } from './support/person.js';
+import { watch } from './support/watch.js';
 import { until } from '../support/wait.js';
 
 useBrowser();
@@ -40,6 +41,7 @@ it('with the keyboard alone: name and picture, reply, edit, react, forward, dele
     await reach(page, locator);
     await keyboard.press('Enter');
   };
+  assert.equal(await page.locator('#side h1:focus').count(), 1, 'the login hands the focus on');
   await bo.begin('ann');
   await bo.say('When do we meet?');
 
@@ -75,7 +77,13 @@ it('with the keyboard alone: name and picture, reply, edit, react, forward, dele
   await page.locator('#subject', { hasText: 'When do we meet?' }).waitFor();
   await press(page.locator('#input'));
   await ann.marked('At seven', 'Read');
+  const announced = await watch(page.locator('#announce'));
   await keyboard.press('ArrowUp');
+  await announced('Edit the message');
+  await keyboard.press('Escape');
+  await announced('Message to Bo');
+  await keyboard.press('ArrowUp');
+  await page.getByRole('textbox', { description: /^Edit the message.*At seven/ }).waitFor();
   await keyboard.type(' thirty');
   await keyboard.press('Enter');
   await bo.message('At seven thirty').locator('.quote').waitFor();

@@ -52,6 +52,8 @@ describe('the place in a chat', () => {
     await ann.message('missed 40.').waitFor();
     await ann.page.locator('.divider + .message', { hasText: 'missed 1.' }).waitFor();
     assert.ok((await screen(ann)).some((one) => one.text === 'missed 1.'));
+    await ann.page.locator('#log').press('ArrowDown');
+    assert.deepEqual(await ann.page.locator('.message:focus .text').allTextContents(), ['missed 1.']);
     assert.equal(await unread(phone, 'bo'), 40);
 
     await ann.page.getByRole('button', { name: '40 new messages' }).click();
@@ -78,6 +80,13 @@ describe('the place in a chat', () => {
     await rex.message('line 17.').waitFor({ state: 'detached' });
     await rex.page.keyboard.press('ArrowUp');
     assert.equal(await selected(), 'line 16.');
+
+    await rex.page.keyboard.press('PageDown');
+    assert.equal(await selected(), (await screen(rex)).at(-1).text);
+    await rex.page.keyboard.press('Home');
+    assert.equal(await selected(), 'line 1.');
+    await rex.page.locator('#input').press('PageUp');
+    assert.equal(await rex.page.locator('#log:focus').count(), 1);
     await rex.leave();
   });
 

@@ -66,7 +66,6 @@ export class Selecting {
     this.#open = { key, selection: new Selection(candidates) };
     this.#change('toggle', items);
     this.#view.focus(items[0]);
-    ui.announce(ui.t('message.selected', { n: this.#items.length }));
     ui.layoutChanged();
   }
 

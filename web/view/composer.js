@@ -264,12 +264,22 @@ export class Composer {
     } else if (e.key === 'Escape' && this.#subject) {
       e.preventDefault();
       this.about(null);
+      this.#announceSubject();
     } else if (e.key === 'Escape' && !this.input.value) {
       if (this.actions.leave()) e.preventDefault();
     } else if (e.key === 'ArrowUp' && !this.input.value && !this.#subject) {
       e.preventDefault();
       this.actions.editLast();
+      if (this.#subject) this.#announceSubject();
+    } else if (e.key === 'PageUp' && !e.shiftKey && !e.ctrlKey && this.input.scrollTop === 0) {
+      e.preventDefault();
+      this.ui.byId('log', HTMLElement).focus({ preventScroll: true });
     }
+  }
+
+  /** Screen readers read the field's description only when it gets the focus. */
+  #announceSubject() {
+    this.ui.announce(this.#subject?.title || (this.input.ariaLabel ?? ''));
   }
 
   #submit() {
