@@ -55,6 +55,31 @@ async function forwardToCal({ page }, cal, count) {
   return copies().slice(before);
 }
 
+describe('a caption', () => {
+  it('joins the draft, unless it is sent', async () => {
+    const di = await Person.login('Di');
+    const { page } = di;
+    await Person.server.token('ed');
+    await di.begin('ed');
+    async function typeCaption(caption) {
+      await page.setInputFiles('#file', { name: 'a.txt', mimeType: 'text/plain', buffer: Buffer.from('a') });
+      await page.getByLabel('Caption').fill(caption);
+    }
+    const hasDraft = (draft) => until(async () => (await page.inputValue('#input')) === draft, draft);
+
+    await typeCaption('One');
+    await page.keyboard.press('Escape');
+    await hasDraft('One');
+    await typeCaption('Sent');
+    await page.keyboard.press('Enter');
+    await di.message('Sent').locator('a').waitFor();
+    await typeCaption('Two');
+    await page.reload();
+    await hasDraft('One\nTwo');
+    await di.leave();
+  });
+});
+
 describe('an album', () => {
   it('forms for both users, acts as one message, and lets the user reach each of its photos', async (t) => {
     const [ava, ben, cal] = [await Person.login('Ava'), await Person.login('Ben', PHONE), await connect(t, 'cal')];

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { describe } from 'node:test';
-import { useChatPage } from './support/chat-page.js';
+import { connect, useChatPage } from './support/chat-page.js';
 import { it } from './support/it.js';
 import { covered, misfits, tinted, weakContrasts } from './support/measure.js';
 import { DESK, Person, PHONE } from './support/person.js';
@@ -120,6 +120,34 @@ describe('in Arabic', () => {
     await page.locator('.frame:lang(ar)').waitFor();
     await visitor.shot('arabic-desk');
     assert.deepEqual(await sides(), Array(6).fill(true));
+    await visitor.leave();
+  });
+
+  it('most words decide the direction of a title and of what is forwarded, and a list has Arabic digits', async (t) => {
+    const visitor = await visit(t, 'badr', 'lang="ar-EG"', DESK);
+    const { page } = visitor;
+    const sentence = 'Zoom لا يعمل عندي';
+    const friend = await connect(t, 'badr-di', sentence);
+    for (const content of [{ content: '1. شاي', format: 'markdown' }, { content: sentence }])
+      await friend.send({ kind: 1, target: 'badr', type: 'RC:TxtMsg', content });
+    await page.locator('.chat-name', { hasText: sentence }).click();
+    const beginsAtRight = (element) => {
+      const words = document.createTreeWalker(element, NodeFilter.SHOW_TEXT).nextNode();
+      const [first, last] = ['Z', 'د'].map((letter) => {
+        const range = new Range();
+        range.setStart(words, words.data.indexOf(letter));
+        range.setEnd(words, range.startOffset + 1);
+        return range.getBoundingClientRect().x;
+      });
+      return first > last;
+    };
+
+    const digits = await page.locator('.markdown ol').evaluate((list) => getComputedStyle(list).listStyleType);
+    await page.locator('.message .text', { hasText: sentence }).click({ button: 'right' });
+    await page.locator('.menu .icon-forward').click();
+    const shown = ['.chat-name', '#peer-name', '.dialog .quote'].map((one) => page.locator(one, { hasText: 'Zoom' }));
+    const directions = await Promise.all(shown.map((one) => one.evaluate(beginsAtRight)));
+    assert.deepEqual([digits, directions], ['arabic-indic', [true, true, true]]);
     await visitor.leave();
   });
 });

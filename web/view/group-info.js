@@ -2,6 +2,7 @@
  * The dialog with the members and settings of a group, discussion or chatroom.
  */
 
+import { withDirection } from '../language/direction.js';
 import { distinctId, fullName } from '../format.js';
 import { KIND } from '../model/conversation.js';
 import { confirm, dialog } from './dialogs.js';
@@ -122,7 +123,7 @@ export class GroupInfo {
   /** @param {Values} values */
   #head({ peer, canChange, count }) {
     const { t, avatar } = this.ui;
-    const title = h('div', { class: 'info-name' }, h('h3', {}, fullName(peer)),
+    const title = h('div', { class: 'info-name' }, h('h3', {}, withDirection(fullName(peer))),
       canChange && iconButton('compose', t('group.rename'), () => this.#rename(title, peer.name), { 'data-focus': 'rename' }));
     return h('div', { class: 'info-head' }, avatar(peer, { size: 'large' }), title,
       h('p', { class: 'hint' }, count));

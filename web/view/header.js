@@ -2,6 +2,7 @@
  * The header of the open conversation with its subject.
  */
 
+import { withDirection } from '../language/direction.js';
 import { KIND } from '../model/conversation.js';
 import { hasCard, hasInfo } from '../model/details.js';
 import { fill, h, setText } from './dom.js';
@@ -64,7 +65,7 @@ function drawTitle({ t, avatar, byId }, { peer, online, button, person }, onclic
   if (person) dataset.person = person;
   else delete dataset.person;
   fill(byId('peer-avatar', HTMLElement), avatar(peer, { online }));
-  fill(byId('peer-name', HTMLElement), button ? h('button', { type: 'button', class: 'peer-info', title: t(button), onclick }, peer.name) : peer.name);
+  fill(byId('peer-name', HTMLElement), button ? h('button', { type: 'button', class: 'peer-info', title: t(button), onclick }, withDirection(peer.name)) : withDirection(peer.name));
   byId('log', HTMLElement).setAttribute('aria-label', t('thread.label', { name: peer.name }));
 }
 

@@ -2,6 +2,7 @@
  * Dialogs that start a conversation: with a user, a group, or a chatroom. And those that select members or receivers.
  */
 
+import { directionOf } from '../language/direction.js';
 import { code } from '../base/errors.js';
 import { fitsId } from '../format.js';
 import { joinNames } from '../model/notices.js';
@@ -115,7 +116,7 @@ export function forwardTo(ui, source, { text, warning }, send) {
   choosePeople(ui, {
     source,
     title: t('forward.title'),
-    before: [h('p', { class: 'quote' }, text), warning && h('p', { class: 'audience-warning', role: 'alert' }, warning)],
+    before: [h('p', { class: 'quote', dir: directionOf(text) }, text), warning && h('p', { class: 'audience-warning', role: 'alert' }, warning)],
     button: (n) => (n ? t('forward.send.n', { n }) : t('compose.send')),
     done: async (chats) => send(chats.map((chat) => chat.id)),
   });

@@ -3,7 +3,7 @@
  */
 
 import { fullName, fullTime, listTime } from '../format.js';
-import { directionOf } from '../language/direction.js';
+import { directionOf, withDirection } from '../language/direction.js';
 import { isHidden } from '../model/blocked.js';
 import { describe, preview, wordsOf } from '../model/content.js';
 import { hasMembers, keyOf, parseKey } from '../model/conversation.js';
@@ -190,7 +190,12 @@ function hitValues(page, m, query) {
 /** @param {import('./ui.js').Ui} ui @param {Hit} hit @param {() => void} onclick */
 function hitRow({ avatar }, hit, onclick) {
   const time = h('time', { class: 'chat-time', title: hit.fullTime }, hit.time);
-  const top = h('span', { class: 'chat-top' }, h('span', { class: 'chat-name' }, fullName(hit.peer)), time);
+  const top = h(
+    'span',
+    { class: 'chat-top' },
+    h('span', { class: 'chat-name' }, withDirection(fullName(hit.peer))),
+    time,
+  );
   const pieces = excerpt(wordsOf(hit.text, hit), hit.query);
   const parts = pieces.map(({ text, marked }) => (marked ? h('mark', {}, text) : text));
   const dir = directionOf(pieces.map(({ text }) => text).join(''));

@@ -160,6 +160,7 @@ export class Ui extends EventTarget {
     const { t, frame } = this;
     frame.lang = this.texts.lang;
     frame.dir = this.texts.direction;
+    frame.dataset.digits = new Intl.NumberFormat(this.texts.locale).resolvedOptions().numberingSystem;
     for (const el of frame.querySelectorAll('[data-t]')) setText(el, t(el.getAttribute('data-t') ?? ''));
     for (const el of frame.querySelectorAll('[data-t-label]')) {
       const text = t(el.getAttribute('data-t-label') ?? '');

@@ -4,6 +4,7 @@
  * `hosted.after` waits for a change, and then loads the group again.
  */
 
+import { withDirection } from '../../language/direction.js';
 import { keyOf, KIND } from '../../model/conversation.js';
 import { confirm } from '../dialogs.js';
 import { h } from '../dom.js';
@@ -149,7 +150,7 @@ class GroupPanel {
       'div',
       { class: 'info-head' },
       ui.avatar(peer, { size: 'large' }),
-      h('div', { class: 'info-name' }, h('h3', { dir: 'auto' }, peer.name)),
+      h('div', { class: 'info-name' }, h('h3', { dir: 'auto' }, withDirection(peer.name))),
       h('p', { class: 'hint' }, t('group.total', { n: group.total })),
       pictureButtons,
     );

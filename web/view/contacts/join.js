@@ -3,7 +3,7 @@
  */
 
 import { fullTime } from '../../format.js';
-import { directionOf } from '../../language/direction.js';
+import { directionOf, withDirection } from '../../language/direction.js';
 import { keyOf, KIND } from '../../model/conversation.js';
 import { findJoinLink, joinAddress } from '../../model/join-link.js';
 import { copyText } from '../clipboard.js';
@@ -120,7 +120,7 @@ export async function showPreview(contacts, { target, code: secret }, invitation
     'div',
     { class: 'info-head' },
     ui.avatar({ id: target, name, portrait, symbol: 'people' }, { size: 'large' }),
-    h('div', { class: 'info-name' }, h('h3', { dir: 'auto' }, name || t('group'))),
+    h('div', { class: 'info-name' }, h('h3', { dir: 'auto' }, withDirection(name || t('group')))),
     h('p', { class: 'hint' }, t('group.total', { n: total })),
     introduction && h('p', { class: 'introduction', dir: directionOf(introduction) }, introduction),
   );

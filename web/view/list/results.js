@@ -4,7 +4,7 @@
 
 import { code, isFailure } from '../../base/errors.js';
 import { distinctId, fullName } from '../../format.js';
-import { directionOf } from '../../language/direction.js';
+import { directionOf, withDirection } from '../../language/direction.js';
 import { KIND, parseKey } from '../../model/conversation.js';
 import { fold } from '../../model/fold.js';
 import { matching } from '../../model/mentions.js';
@@ -176,7 +176,7 @@ export class Results {
     const { id, name } = face;
     const onclick = () => (isUser ? actions.write(id) : actions.start(key));
     const second = h('span', { class: 'chat-line' }, h('bdi', { dir: directionOf(line) }, line));
-    const first = h('span', { class: 'chat-name' }, name);
+    const first = h('span', { class: 'chat-name' }, withDirection(name));
     const button = rowButton({ part: 'list-item', onclick }, ui.avatar(face), first, second);
     const card =
       hasCard &&

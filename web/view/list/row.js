@@ -3,7 +3,7 @@
  */
 
 import { fullName, fullTime, listTime } from '../../format.js';
-import { directionOf } from '../../language/direction.js';
+import { directionOf, withDirection } from '../../language/direction.js';
 import { isNotice } from '../../model/content.js';
 import { countText, KIND, progress } from '../../model/conversation.js';
 import { MAX_UNREAD } from '../../model/store.js';
@@ -86,13 +86,13 @@ function openButton(ui, values, actions) {
   const top = h(
     'span',
     { class: 'chat-top' },
-    h('span', { class: 'chat-name' }, peer.name),
+    h('span', { class: 'chat-name' }, withDirection(peer.name)),
     isOnline && spoken(t('online')),
     values.isBlocked && sign('block', t('blocked')),
     values.isMuted && sign('mute', t('muted')),
     h('time', { class: 'chat-time', title: values.at ? fullTime(values.at, ui.texts.locale) : '' }, values.time),
   );
-  const about = peer.about && h('span', { class: 'chat-about' }, peer.about);
+  const about = peer.about && h('span', { class: 'chat-about' }, withDirection(peer.about));
   const pin = values.isPinned && sign('pushpin', t('pinned'));
   const bottom = h('span', { class: 'chat-bottom' }, line(ui, values), pin, badges(ui, values));
   const props = {

@@ -2,6 +2,7 @@
  * The subject of a conversation, such as an article or a ticket: a fixed card above the messages.
  */
 
+import { withDirection } from '../../language/direction.js';
 import { webAddress } from '../../format.js';
 import { fill, h, icon } from '../dom.js';
 import { outLink } from '../links.js';
@@ -34,7 +35,12 @@ export function drawSubject(ui, values) {
   const onerror = (/** @type {Event} */ e) => /** @type {Element} */ (e.target).remove();
   const parts = [
     picture && h('img', { src: picture, alt: '', referrerpolicy: 'no-referrer', onerror }),
-    h('span', { class: 'about-words' }, h('strong', { title }, title), text && h('span', { title: text }, text)),
+    h(
+      'span',
+      { class: 'about-words' },
+      h('strong', { title }, withDirection(title)),
+      text && h('span', { title: text }, withDirection(text)),
+    ),
   ];
   fill(place, link ? outLink(link, {}, parts, icon('next')) : h('div', {}, parts));
 }
