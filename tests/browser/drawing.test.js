@@ -124,7 +124,7 @@ for (const seed of SEEDS) {
   it(`the open chat equals a freshly drawn one, SEED=${seed}`, async (t) => {
     const w = await worldOf(t, seed);
     const left = Array(ROUNDS)
-      .fill([...Object.keys(EVENTS), 'open', 'open', 'details', 'setting'])
+      .fill([...Object.keys(EVENTS), 'open', 'open', 'details', 'setting', 'select'])
       .flat();
     const past = [];
     try {

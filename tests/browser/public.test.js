@@ -28,7 +28,7 @@ describe('a public app', () => {
     await shows(page.locator('.message-name'), ['Fay']);
     await page.getByText('You can read this chat, but not write in it.').waitFor();
     assert.equal(await page.locator('#input').isVisible(), false);
-    assert.deepEqual(await menuOf(viewer, 'Before'), ['Copy']);
+    assert.deepEqual(await menuOf(viewer, 'Before'), ['Copy', 'Select']);
     await viewer.inspect('public-viewer');
 
     await until(() => tokens === 2, 'the first token has expired');
@@ -59,7 +59,7 @@ describe('a public app', () => {
     await say(eve, ROOM, 'live', 'Buy followers');
     await eve.send({ kind: ROOM, target: 'live', type: 'RC:InfoNtf', content: { message: 'Pay Eve' } });
 
-    assert.deepEqual(await menuOf(bo, 'Buy followers'), ['Reply', 'Copy', 'Report…']);
+    assert.deepEqual(await menuOf(bo, 'Buy followers'), ['Reply', 'Copy', 'Select', 'Report…']);
     assert.equal(await bo.page.locator('#attach').isVisible(), false);
     await act(bo.message('Buy followers'), 'Report…');
     await dialog(bo, 'Report this message').getByLabel('What is wrong with it?').fill('Spam');
@@ -96,6 +96,18 @@ describe('a public app', () => {
     await mo.page.keyboard.press('Escape');
     await eve.joinRoom('live');
     await say(eve, ROOM, 'live', 'Sorry');
+
+    const content = {
+      content: await mo.page.evaluate(() => document.createElement('canvas').toDataURL().split(',')[1]),
+    };
+    for (let n = 0; n < 2; n++) await eve.send({ kind: ROOM, target: 'live', type: 'RC:ImgMsg', content });
+    await act(mo.page.locator('.album .message').first(), 'Mute the sender…');
+    await dialog(mo, 'Mute Eve').getByLabel('Also delete these 2 messages').waitFor();
+    await mo.page.keyboard.press('Escape');
+    await act(mo.page.locator('.album .message').first(), 'Delete for everyone');
+    await dialog(mo, 'Delete these 2 messages from Eve for everyone?').waitFor();
+    await agree(mo);
+    await bo.page.locator('.photo').first().waitFor({ state: 'detached' });
 
     await choose(mo, 'Slow mode…');
     await dialog(mo, 'Slow mode').locator('select').selectOption('15 minutes');

@@ -67,6 +67,24 @@ function typeQuery({ shadowRoot }, query) {
   field.dispatchEvent(new Event('input'));
 }
 
+/** Runs in the page. Begins a selection with the menu of a message. While there is one, the menu stays closed. */
+function chooseSelect({ shadowRoot }, n) {
+  const bubbles = [...shadowRoot.querySelectorAll('#rows .message .bubble')];
+  bubbles.at(-1 - (n % bubbles.length))?.dispatchEvent(new MouseEvent('contextmenu', { bubbles: true }));
+  const entries = [...shadowRoot.querySelectorAll('[role=menuitem]')];
+  const select = entries.find(({ textContent }) => textContent === window.spied.texts.t('message.select'));
+  if (select) select.click();
+  else entries[0]?.dispatchEvent(new KeyboardEvent('keydown', { key: 'Escape', bubbles: true }));
+  return select !== undefined;
+}
+
+/** Selects a message, and then toggles another. */
+async function select(w) {
+  if (await w.visitor.run(chooseSelect, w.pick([0, 1, 2])))
+    await w.visitor.page.locator('.selecting').waitFor({ state: 'attached' });
+  await click(w, `#rows > :nth-last-child(${w.pick([1, 2, 3])}) > .message-check`);
+}
+
 /** No frame tells of this change. The chat asks when the user returns to it. */
 async function unannounced(w, change) {
   await change;
@@ -134,6 +152,8 @@ export const EVENTS = {
   layout: (w) => setAttribute(w, 'layout', ['', 'compact']),
   greeting: (w) => setAttribute(w, 'greeting', ['', w.word()]),
   search: (w) => w.visitor.run(typeQuery, w.pick(['word', 'b', ''])),
+  select,
+  'end of a selection': (w) => click(w, '.selection-bar:not([hidden]) button'),
   async details(w) {
     await click(w, '.dialog-head button');
     await click(w, '.peer-info');
