@@ -151,6 +151,33 @@ site.test('a ban puts a user out of a room, until it is lifted', {}, async (app)
   await eve.enter('show');
 });
 
+site.test('the list of a room has the name of a visitor at each node, until it is stored', PUBLIC, async (app) => {
+  const { moderator } = await liveRoom(app);
+  const guest = await app.west.scoped('gus', { guest: true, rooms: { show: 'write' } }, { name: 'Gus' });
+  const neighbour = await app.west.scoped('max', { rooms: { show: 'moderate' } });
+  for (const user of [guest, neighbour]) await user.enter('show');
+  const namesFor = async (user) =>
+    (await user.ok({ t: 'room_info', target: 'show' })).members.flatMap(({ name }) => name ?? []);
+
+  for (const user of [moderator, neighbour]) await until(async () => (await namesFor(user)).join() === 'Gus');
+  const { members } = await app.operate('rooms.show', { room: 'show' });
+  assert.equal(members.find(({ id }) => id === 'gus').name, 'Gus');
+
+  await everywhere(guest.say(SHOW, 'hello'));
+  assert.deepEqual([await namesFor(moderator), await moderator.names(['gus'])], [[], ['Gus']]);
+});
+
+site.test(
+  "a room's list gives no name to those who may not look up strangers",
+  { ...PUBLIC, 'rules.allow': ['open_rooms'] },
+  async (app) => {
+    const { bo } = await liveRoom(app);
+    await (await app.west.scoped('gus', { rooms: { show: 'read' } }, { name: 'Gus' })).enter('show');
+    const { members } = await bo.ok({ t: 'room_info', target: 'show' });
+    assert.deepEqual(Object.keys(members.find(({ user }) => user === 'gus')), ['user', 'at']);
+  },
+);
+
 site.test('only a token that says so moderates a room', PUBLIC, async (app) => {
   const { moderator, eve, bo } = await liveRoom(app);
   const abuse = await everywhere(eve.say(SHOW, 'abuse'));

@@ -6,7 +6,7 @@
 //! Any user can send a text of nothing but opening marks. Each search for the end of a mark therefore consumes
 //! what it has passed, stops at the next marks of its kind, or is remembered.
 
-use crate::marks::{Sides, first};
+use crate::marks::{Sides, first, literal_backslashes};
 use std::collections::HashMap;
 
 /// Most marks that can be open at once. Further ones stay text.
@@ -47,6 +47,8 @@ struct Reader<'a> {
     last_ticks: HashMap<usize, usize>,
     /// Where each closing mark of formulas was last found. `None` if the text has no more of them.
     closers: HashMap<&'a str, Option<usize>>,
+    /// See [`literal_backslashes`]. `None` until the first escape.
+    literal: Option<Vec<bool>>,
 }
 
 impl<'a> Reader<'a> {
@@ -95,7 +97,8 @@ impl<'a> Reader<'a> {
     }
 
     fn escape(&mut self) {
-        if !Sides::new(&self.text[..self.at], self.rest()).is_literal_backslash() {
+        let literal = self.literal.get_or_insert_with(|| literal_backslashes(self.text));
+        if !literal[self.at] {
             self.at += 1;
         }
         self.keep(1);
@@ -186,12 +189,16 @@ pub(crate) fn run(text: &str, character: char) -> &str {
     &text[..text.len() - text.trim_start_matches(character).len()]
 }
 
-/// The first position at which the rest of a text meets a condition. All searches ahead use it, so that tests can
-/// count their steps.
+/// All searches call it for each character, so that tests can count their steps.
+pub(crate) fn count_step() {
+    #[cfg(test)]
+    tests::STEPS.set(tests::STEPS.get() + 1);
+}
+
+/// The first position at which the rest of a text meets a condition.
 fn find(text: &str, mut is_end: impl FnMut(&str) -> bool) -> Option<usize> {
     text.char_indices().map(|(at, _)| at).find(|at| {
-        #[cfg(test)]
-        tests::STEPS.set(tests::STEPS.get() + 1);
+        count_step();
         is_end(&text[*at..])
     })
 }
@@ -291,6 +298,7 @@ mod tests {
         let marks =
             ["$", "$$a$", "$ a", "\\(", "\\[", "\\begin{", "[](", "[](<", "[](a \"", "[](()", "<http://a"];
         let mut texts = marks.map(|mark| mark.repeat(1_000)).to_vec();
+        texts.extend(["\\\\", "\\*", "C:\\.", "* ", "a_", "~~a"].map(|mark| mark.repeat(1_000)));
         texts.push((2..100).map(|length| "`".repeat(length) + " ").collect::<String>() + &"` ".repeat(2_000));
 
         for text in texts {

@@ -1,6 +1,8 @@
 //! Tells the marks of Markdown from the stars, underscores and backslashes of figures, paths and formulas.
 //! The rules are those of `web/model/marks.js`. In doubt, a character stays.
 
+use crate::inline::count_step;
+
 /// Characters on each side that decide.
 const CONTEXT: usize = 80;
 /// Names such as `__init__`.
@@ -10,6 +12,12 @@ const SPECIAL_NAMES: [&str; 12] =
 /// The first characters of a text.
 pub(crate) fn first(text: &str, characters: usize) -> &str {
     &text[..text.char_indices().nth(characters).map_or(text.len(), |(at, _)| at)]
+}
+
+/// The last characters of a text.
+fn last(text: &str, characters: usize) -> &str {
+    let start = text.char_indices().inspect(|_| count_step()).nth_back(characters - 1);
+    &text[start.map_or(0, |(at, _)| at)..]
 }
 
 fn is_name(c: char) -> bool {
@@ -32,16 +40,16 @@ fn is_file_name(text: &str) -> bool {
     extension.is_some_and(|extension| extension.starts_with(|c: char| c.is_ascii_lowercase()))
 }
 
-/// The text on both sides of a mark.
+/// The text on both sides of a mark. A search that can pass other marks ends after [`CONTEXT`] characters, and
+/// begins only if the neighbours of the mark do not decide.
 pub(crate) struct Sides<'a> {
     before: &'a str,
     after: &'a str,
 }
 
 impl<'a> Sides<'a> {
-    pub fn new(before: &'a str, after: &'a str) -> Self {
-        let start = before.char_indices().nth_back(CONTEXT - 1).map_or(0, |(at, _)| at);
-        Self { before: &before[start..], after: first(after, CONTEXT) }
+    pub const fn new(before: &'a str, after: &'a str) -> Self {
+        Self { before, after }
     }
 
     /// Whether a run of equal characters, such as `**`, can begin an emphasis.
@@ -53,7 +61,10 @@ impl<'a> Sides<'a> {
 
         // Not within a name or a path: `a_b`, `src/_app`, `__init__`, `*_test.go`.
         if run.starts_with('_') {
-            let is_special = after.split_once("__").is_some_and(|(name, _)| SPECIAL_NAMES.contains(&name));
+            let is_special = SPECIAL_NAMES
+                .iter()
+                .filter_map(|name| after.strip_prefix(name))
+                .any(|rest| rest.starts_with("__"));
             let is_pattern = before.ends_with('*') && is_file_name(after);
             return !(self.follows_word() || before.ends_with(['/', '\\', '.']) || is_special || is_pattern);
         }
@@ -77,9 +88,7 @@ impl<'a> Sides<'a> {
 
         // Longer runs are no marks in `src/**/a.js`, `**/a.js` or `x**2`.
         let is_in_path = before.ends_with(['/', '\\']) && after.starts_with(['/', '\\', '.']);
-        let (path, rest) = after.split_at(after.find(|c: char| c.is_whitespace() || c == '*').unwrap_or(0));
-        let is_bold_path = rest.starts_with("**") && (path == "/" || !path.ends_with('/'));
-        let is_pattern = after.starts_with('/') && !is_bold_path;
+        let is_pattern = after.starts_with('/') && !self.precedes_bold_path();
         let is_power =
             self.follows_operand() && (self.precedes_operand() || after.starts_with(['-', '+', '.', '@']));
         !(is_in_path || is_pattern || is_power)
@@ -103,40 +112,11 @@ impl<'a> Sides<'a> {
 
         // Longer runs close nothing in `src/**/a.js`, `x**2`, `长**2+宽**2` or `f(a,**b)`.
         let is_in_path = before.ends_with('/') && after.starts_with('/');
-        let after_power =
-            before.rsplit_once("**").and_then(|(_, rest)| after_some(rest, |c| c.is_ascii_digit()));
-        let is_base = self.follows_operand()
-            || after_power.is_some_and(|rest| rest.trim_start().starts_with(['-', '+', '*', '/']));
-        let is_power = run.starts_with('*') && is_base && after.starts_with(|c: char| c.is_ascii_digit());
+        let is_power = run.starts_with('*')
+            && after.starts_with(|c: char| c.is_ascii_digit())
+            && (self.follows_operand() || self.follows_power());
         let is_argument = before.ends_with(',') && after.starts_with(|c| is_name(c) || c == '/');
         !(is_in_path || is_power || is_argument)
-    }
-
-    /// Whether the backslash that begins `after` belongs to a path or a formula.
-    pub fn is_literal_backslash(&self) -> bool {
-        // The names of folders can have spaces.
-        let is_folder = |c: char| c.is_alphanumeric() || " ()\\_-".contains(c);
-        let up_to_last = self.before.strip_suffix(|c: char| !c.is_whitespace());
-        let drive = up_to_last.and_then(|text| text.rsplit_once(":\\"));
-        if drive.is_some_and(|(drive, path)| ends_with_drive(drive) && path.chars().all(is_folder)) {
-            return true;
-        }
-
-        let start = self.before.rsplit(char::is_whitespace).next().unwrap_or_default();
-        let end = self.after.split(char::is_whitespace).next().unwrap_or_default();
-        let word = format!("{start}{end}");
-        word.match_indices('\\').any(|(at, _)| {
-            let (before, after) = (&word[..at], &word[at + 1..]);
-            let follows_root = before.strip_suffix(':').is_some_and(ends_with_drive)
-                || (before.ends_with('.') && !before.contains(is_name))
-                || before == "~"
-                || before.ends_with('%');
-            let extension = after.strip_prefix('.').or_else(|| after.strip_prefix("*."));
-            follows_root
-                || after.starts_with(char::is_alphanumeric)
-                || after.starts_with("__")
-                || extension.is_some_and(|name| name.starts_with(char::is_alphabetic))
-        })
     }
 
     fn follows_word(&self) -> bool {
@@ -160,13 +140,94 @@ impl<'a> Sides<'a> {
         }
     }
 
+    /// Whether a path follows that has a closing mark. A pattern of files has none.
+    fn precedes_bold_path(&self) -> bool {
+        let mut ahead = self.after.char_indices().take(CONTEXT).inspect(|_| count_step());
+        let end = ahead.find(|(_, c)| c.is_whitespace() || *c == '*');
+        let (path, rest) = self.after.split_at(end.map_or(0, |(at, _)| at));
+        rest.starts_with("**") && (path == "/" || !path.ends_with('/'))
+    }
+
+    /// Whether a power and an operator precede, as in `长**2+宽`.
+    fn follows_power(&self) -> bool {
+        let exponent = last(self.before, CONTEXT).rsplit_once("**");
+        let rest = exponent.and_then(|(_, rest)| after_some(rest, |c| c.is_ascii_digit()));
+        rest.is_some_and(|rest| rest.trim_start().starts_with(['-', '+', '*', '/']))
+    }
+
     /// Whether the mark is within a call such as `f(*a, **b)`.
     fn is_argument(&self) -> bool {
-        let Some((function, earlier)) = self.before.rsplit_once('(') else { return false };
-        let begins_argument = earlier.is_empty() || earlier.ends_with(',') || earlier.ends_with(", ");
+        let begins_argument = self.before.ends_with(['(', ',']) || self.before.ends_with(", ");
         let is_whole = after_some(self.after, is_name).is_some_and(|rest| rest.starts_with([',', ')']));
-        function.ends_with(is_name) && !earlier.contains(')') && begins_argument && is_whole
+        if !begins_argument || !is_whole {
+            return false;
+        }
+
+        let call = last(self.before, CONTEXT).rsplit_once('(');
+        call.is_some_and(|(function, earlier)| function.ends_with(is_name) && !earlier.contains(')'))
     }
+}
+
+/// For each byte of a text, whether it is a backslash that belongs to a path or a formula. That holds after a drive,
+/// and near a *sign* in the same word: a backslash whose neighbours are those of a path or a command of TeX.
+pub(crate) fn literal_backslashes(text: &str) -> Vec<bool> {
+    let mut literal = vec![false; text.len()];
+    let mut word = Word::default();
+    let mut drive = None;
+    let mut previous = ' ';
+
+    for (index, (at, c)) in text.char_indices().enumerate() {
+        count_step();
+        let is_near = |earlier: usize| index - earlier <= CONTEXT;
+        if c == '\\' {
+            let follows_name = word.name.is_some_and(is_near);
+            word.undecided.push((index, at));
+            if is_sign(&text[word.start..at], &text[at + 1..], follows_name) {
+                word.sign = Some(index);
+                word.undecided.drain(..).for_each(|(index, at)| literal[at] |= is_near(index));
+            }
+            literal[at] = word.sign.is_some_and(is_near) || (drive.is_some_and(is_near) && at > word.start);
+        } else if is_name(c) {
+            word.name = Some(index);
+        } else if c.is_whitespace() {
+            word = Word { start: at + c.len_utf8(), ..Word::default() };
+        }
+
+        // The names of folders can have spaces, and end with any character.
+        if text[..at].strip_suffix(":\\").is_some_and(ends_with_drive) {
+            drive = Some(index - "C:\\".len());
+        } else if !previous.is_alphanumeric() && !matches!(previous, ' ' | '(' | ')' | '\\' | '_' | '-') {
+            drive = None;
+        }
+        previous = c;
+    }
+    literal
+}
+
+/// What has been read since the last space. An *index* counts characters, and a *position* bytes.
+#[derive(Default)]
+struct Word {
+    /// Its position.
+    start: usize,
+    /// The index of its last character that a name can have.
+    name: Option<usize>,
+    /// The index of its last sign.
+    sign: Option<usize>,
+    /// The index and the position of each backslash after that sign.
+    undecided: Vec<(usize, usize)>,
+}
+
+/// Whether a backslash follows a root such as `C:`, or precedes a name. `before` is the beginning of its word.
+fn is_sign(before: &str, after: &str, follows_name: bool) -> bool {
+    let follows_root = before.strip_suffix(':').is_some_and(ends_with_drive)
+        || (before.ends_with('.') && !follows_name)
+        || before == "~"
+        || before.ends_with('%');
+    let extension = after.strip_prefix('.').or_else(|| after.strip_prefix("*."));
+    follows_root
+        || after.starts_with(char::is_alphanumeric)
+        || after.starts_with("__")
+        || extension.is_some_and(|name| name.starts_with(char::is_alphabetic))
 }
 
 /// Whether a text ends with a single letter.

@@ -842,8 +842,8 @@ export class Client extends Emitter {
    * @param {string} target a room that the page has joined
    * @param {{limit?: number, newest?: boolean}} [options] `limit`: of members, 0 to 500, default 20; `newest`: begin
    *   with those who have joined last
-   * @returns {Promise<{total: number, members: {user: string, at: number}[], attributes: Attribute[]}>} `at`: when the
-   *   member has joined, ms
+   * @returns {Promise<{total: number, members: {user: string, at: number, name?: string}[], attributes: Attribute[]}>} `at`: when the
+   *   member has joined, ms. `name`: of a visitor who is not registered
    */
   async roomInfo(target, { limit, newest } = {}) {
     check({ target });

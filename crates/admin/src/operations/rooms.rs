@@ -14,7 +14,7 @@ use hongyan_core::{
     log::{FactKey, GroupKey, GroupSetting},
     model::{Kind, MessageId, Timestamp},
     read::{self, View},
-    replica::{Answer, Request},
+    replica::{Answer, Request, VisitorNames},
     store::Result as StoreResult,
     text::fold,
 };
@@ -49,6 +49,7 @@ struct Audience {
     total: usize,
     /// The ids of the newest users, with the times at which they entered.
     newest: Vec<(Arc<str>, Timestamp)>,
+    names: VisitorNames,
 }
 
 /// What the store knows of a room, and `total`, the number of its users.
@@ -83,7 +84,7 @@ impl Call {
     async fn audience(&self, room: &GroupKey, limit: usize) -> Result<Audience> {
         let request = Request::RoomMembers { room: room.clone(), limit, newest: true };
         match self.hub.call(room.key.clone(), request).await? {
-            Answer::Room { total, members } => Ok(Audience { total, newest: members }),
+            Answer::Room { total, members, names } => Ok(Audience { total, newest: members, names }),
             _ => Err(Code::Failed.because("the members cannot be counted")),
         }
     }
@@ -187,7 +188,12 @@ fn newest_members(view: View<'_>, room: &GroupKey, audience: Audience) -> StoreR
     let mut members = Vec::new();
     for (id, joined) in audience.newest {
         let Ok(user) = room.key.sibling(&id) else { continue };
-        members.push(Member { id, name: read::profile(view, &user)?.name, joined: joined.millis() });
+        let profile = read::profile(view, &user)?;
+        let name = match audience.names.get(&id) {
+            Some(name) if profile.registered.is_none() => name.clone(),
+            _ => profile.name,
+        };
+        members.push(Member { id, name, joined: joined.millis() });
     }
     Ok(members)
 }

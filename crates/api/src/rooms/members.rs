@@ -156,7 +156,7 @@ impl Context {
     ) -> Result<(usize, Vec<Member>), ApiError> {
         let request = Request::RoomMembers { room: room.clone(), limit, newest: newest_first };
         match self.call(room.key.clone(), request).await? {
-            Answer::Room { total, members } => Ok((total, members)),
+            Answer::Room { total, members, .. } => Ok((total, members)),
             _ => Err(ApiError::internal()),
         }
     }

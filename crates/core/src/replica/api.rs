@@ -18,7 +18,10 @@ use crate::{
     store::{Appended, Batch, StoreError},
 };
 use bytes::Bytes;
-use std::{collections::BTreeSet, sync::Arc};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
 
 /// A session of a device on this node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -434,6 +437,8 @@ pub enum Request {
         room: GroupKey,
         /// Whether the user stays a member while offline.
         stays: bool,
+        /// The name in the token of a visitor, who is not stored.
+        name: Option<Arc<str>>,
     },
     /// Let all sessions of the user take part in a chatroom, on all nodes.
     EnterRoomEverywhere(GroupKey),
@@ -493,8 +498,13 @@ pub enum Answer {
         total: usize,
         /// Some of them, and when they joined.
         members: Vec<Member>,
+        /// The names of those of them who have entered as visitors.
+        names: VisitorNames,
     },
 }
+
+/// The names in the tokens of visitors, by user id. Once a user is registered, the stored name applies instead.
+pub type VisitorNames = BTreeMap<Arc<str>, Arc<str>>;
 
 /// The answer to a request about a call.
 #[derive(Clone, Debug, PartialEq, Eq)]

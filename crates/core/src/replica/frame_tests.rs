@@ -73,7 +73,11 @@ fn all() -> Vec<(Frame, &'static str)> {
         (Frame::Delivered { to: user(), by: "bo".into(), id: MessageId(1) }, "04056100616e6e02626f01"),
         (Frame::Session { user: user(), device: "d".into(), at: Timestamp(2) }, "05056100616e6e016402"),
         (Frame::EnterRoom(user(), room.clone()), "06056100616e6e0303610072"),
-        (Frame::Presence(presence), "070701010102010301030361007203616e6e0104"),
+        (Frame::Presence(presence.clone()), "070701010102010301030361007203616e6e0104"),
+        (
+            Frame::NamedPresence(presence, vec![Some("A".into())]),
+            "0f0701010102010301030361007203616e6e010401010141",
+        ),
         (Frame::WantPresence(NodeId(7)), "0807"),
         (Frame::PresenceLost(NodeId(7)), "0907"),
         (Frame::Stop, "0a"),

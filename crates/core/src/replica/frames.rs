@@ -108,6 +108,8 @@ pub enum Frame {
     WantText(MessageId),
     /// A signal of a call.
     Signal(Arc<Signal>),
+    /// A [`Self::Presence`], and a name for each of its `rooms` whose user is a visitor. Needs feature level 7.
+    NamedPresence(Presence, Vec<Option<Arc<str>>>),
 }
 
 /// The state of a node's disk.
@@ -138,6 +140,7 @@ impl Frame {
             Self::Want { .. }
             | Self::Have(_)
             | Self::Presence(_)
+            | Self::NamedPresence(..)
             | Self::WantPresence(_)
             | Self::PresenceLost(_)
             | Self::Stop
@@ -168,6 +171,17 @@ pub struct Presence {
     pub offline: Vec<UserId>,
     /// Changes of chatroom members.
     pub rooms: Vec<RoomChange>,
+}
+
+impl Presence {
+    /// Its frame. `names` belong to its `rooms`.
+    pub(super) fn into_frame(self, names: Vec<Option<Arc<str>>>) -> Frame {
+        if names.iter().any(Option::is_some) {
+            Frame::NamedPresence(self, names)
+        } else {
+            Frame::Presence(self)
+        }
+    }
 }
 
 /// A user has joined or left a chatroom.

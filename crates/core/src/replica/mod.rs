@@ -492,17 +492,27 @@ impl Replica {
                 self.follow_timestamp(turn, from, at);
                 self.end_older(turn, UserId::of(&user), &device, at);
             }
-            Frame::Presence(news) => {
-                if self.online.heard(turn, from, &news) {
-                    self.rooms.heard(turn, &news);
-                }
-            }
+            Frame::Presence(news) => self.heard_presence(turn, from, &news, &[]),
+            Frame::NamedPresence(news, names) => self.heard_presence(turn, from, &news, &names),
             Frame::WantPresence(node) => self.online.wanted(turn, from, node, &self.rooms),
             Frame::PresenceLost(node) => self.online.lost(turn.steady, from, node),
             Frame::Stop => self.replication.on_stop(from),
             Frame::Commit(commit) => turn.push(Effect::Cache(commit)),
             Frame::Piece(piece) => self.heard_piece(turn, from, piece),
             Frame::WantText(id) => self.text_wanted(turn, from, id),
+        }
+    }
+
+    fn heard_presence(&mut self, turn: &mut Turn, from: NodeId, news: &Presence, names: &[Option<Arc<str>>]) {
+        if !self.online.heard(turn, from, news, names) {
+            return;
+        }
+
+        self.rooms.heard(turn, news);
+        for (change, name) in news.rooms.iter().zip(names) {
+            if let Some(name) = name {
+                self.rooms.set_name(&change.room, &change.user, name);
+            }
         }
     }
 }

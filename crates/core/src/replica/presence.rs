@@ -344,7 +344,13 @@ impl Online {
     /// Users of a node have connected or disconnected. `peer` is that node, or one that forwards its changes.
     /// Returns `false` if the frame is ignored: it is too large, or it is forwarded although this node has
     /// not asked for it or has a link of its own.
-    pub fn heard(&mut self, turn: &mut Turn, peer: NodeId, news: &Presence) -> bool {
+    pub fn heard(
+        &mut self,
+        turn: &mut Turn,
+        peer: NodeId,
+        news: &Presence,
+        names: &[Option<Arc<str>>],
+    ) -> bool {
         if [news.online.len(), news.offline.len(), news.rooms.len()].iter().any(|len| *len > PER_FRAME) {
             turn.push(Effect::Disconnect(peer, "it has reported too many users at once"));
             return false;
@@ -352,7 +358,7 @@ impl Online {
 
         let is_direct = peer == news.node;
         if is_direct {
-            self.forward(turn, news);
+            self.forward(turn, news, names);
         } else if !self.asked.contains(&(peer, news.node)) || self.is_linked(news.node) {
             return false;
         }
@@ -373,9 +379,9 @@ impl Online {
     }
 
     /// Passes a node's changes on to the peers that have asked for them.
-    fn forward(&self, turn: &mut Turn, news: &Presence) {
+    fn forward(&self, turn: &mut Turn, news: &Presence, names: &[Option<Arc<str>>]) {
         for (to, _) in self.forwarded.keys().filter(|(_, node)| *node == news.node) {
-            turn.send(*to, Frame::Presence(news.clone()));
+            turn.send(*to, news.clone().into_frame(names.to_vec()));
         }
     }
 
@@ -399,7 +405,7 @@ impl Online {
             for _ in 0..LIST_FRAMES_PER_TURN {
                 let news = listing.next_frame(*node, users, rooms);
                 let is_last = news.online.len() < PER_FRAME && listing.members.is_empty();
-                turn.send(*peer, Frame::Presence(news));
+                turn.send(*peer, rooms.frame(news));
                 if is_last {
                     return false;
                 }
@@ -413,7 +419,7 @@ impl Online {
         self.send_listings(turn, rooms);
         self.check_unchecked(turn.steady);
         self.notify_watchers(turn);
-        self.send_changes(turn, linked, &rooms.changes());
+        self.send_changes(turn, linked, rooms);
     }
 
     /// Plans notices for the next users in [`Self::unchecked`].
@@ -447,8 +453,9 @@ impl Online {
     }
 
     /// Tells the peers who has connected to this node or disconnected, and who has joined or left chatrooms.
-    fn send_changes(&mut self, turn: &mut Turn, linked: &[NodeId], rooms: &[RoomChange]) {
-        if linked.is_empty() || self.changed.is_empty() && rooms.is_empty() {
+    fn send_changes(&mut self, turn: &mut Turn, linked: &[NodeId], rooms: &mut Rooms) {
+        let changes = rooms.changes();
+        if linked.is_empty() || self.changed.is_empty() && changes.is_empty() {
             return;
         }
 
@@ -461,8 +468,9 @@ impl Online {
             }
         }
 
-        for news in frames(self.node, &online, &offline, rooms) {
-            linked.iter().for_each(|peer| turn.send(*peer, Frame::Presence(news.clone())));
+        for news in frames(self.node, &online, &offline, &changes) {
+            let frame = rooms.frame(news);
+            linked.iter().for_each(|peer| turn.send(*peer, frame.clone()));
         }
     }
 

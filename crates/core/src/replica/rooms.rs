@@ -15,11 +15,12 @@
 
 mod delivery;
 pub(super) mod events;
+pub(super) mod names;
 mod rate;
 mod remote;
 pub(super) mod slow_mode;
 
-use super::{Effect, Refused, RoomEnd, RoomEvent, RoomEventKind, SessionId, Turn};
+use super::{Effect, Refused, RoomEnd, RoomEvent, RoomEventKind, SessionId, Turn, VisitorNames};
 use crate::{
     hash::{Map, map},
     log::{Fact, FactKey, GroupKey, GroupSetting, MemberSetting, Priority},
@@ -60,6 +61,8 @@ struct Room {
     here: BTreeMap<Arc<str>, LocalMember>,
     /// Members on other nodes, and when they joined.
     remote: BTreeMap<NodeId, BTreeMap<Arc<str>, Timestamp>>,
+    /// The names of the members who have entered as visitors.
+    names: VisitorNames,
     /// The number of members. Each counts once, also if on several nodes.
     total: usize,
     rate: RoomRate,
@@ -71,6 +74,7 @@ impl Room {
             key: key.clone(),
             here: BTreeMap::new(),
             remote: BTreeMap::new(),
+            names: VisitorNames::new(),
             total: 0,
             rate: RoomRate::default(),
         }
@@ -80,11 +84,15 @@ impl Room {
         self.here.contains_key(user) || self.remote.values().any(|members| members.contains_key(user))
     }
 
-    /// Makes a change that can add or remove this user, and keeps `total` right.
+    /// Makes a change that can add or remove this user, and keeps `total` and `names` right.
     fn change<T>(&mut self, user: &str, change: impl FnOnce(&mut Self) -> T) -> T {
         self.total -= usize::from(self.has(user));
         let result = change(self);
-        self.total += usize::from(self.has(user));
+        if self.has(user) {
+            self.total += 1;
+        } else {
+            self.names.remove(user);
+        }
         result
     }
 

@@ -65,7 +65,7 @@ impl World {
         } else {
             self.devices[at].rooms.insert(name.clone());
             self.devices[at].entered.insert(name);
-            Request::EnterRoom { session, room, stays: false }
+            Request::EnterRoom { session, room, stays: false, name: None }
         };
         self.request(at, request);
     }

@@ -9,7 +9,7 @@ use hongyan_core::{
         Appearance, Attribute, Entry, HistoryPage, ListPage, Listed, Member, Named, NotResumed, Profile,
         Unread, UsersPage,
     },
-    replica::{Answer, Piece, RoomEnd},
+    replica::{Answer, Piece, RoomEnd, VisitorNames},
 };
 use hongyan_interfaces::{push::Ended, search::Found};
 use std::{sync::Arc, time::Duration};
@@ -174,6 +174,8 @@ pub enum Response {
         total: usize,
         /// Members, and when they joined.
         members: Vec<Member>,
+        /// The names of those of them who are not registered.
+        names: VisitorNames,
         /// The attributes.
         attributes: Vec<Attribute>,
     },

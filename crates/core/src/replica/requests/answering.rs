@@ -12,7 +12,7 @@ use crate::{
     replica::{
         Answer, Caller, Effect, Frame, MessageState, Refused, Replica, Request, RoomEventKind, SessionId,
         Turn,
-        rooms::TOO_MANY_ROOMS,
+        rooms::{TOO_MANY_ROOMS, names::NAMES_LEVEL},
         sessions::user::{MAX_GROUPS, User},
     },
     rights::Action,
@@ -126,8 +126,8 @@ impl Replica {
                 Answer::Done
             }
             Request::Online(users) => self.who_is_online(users),
-            Request::EnterRoom { session, room, stays } => {
-                self.admit_session_to_room(turn, *session, user, room, *stays)?
+            Request::EnterRoom { session, room, stays, name } => {
+                self.admit_session_to_room(turn, *session, user, room, *stays, name.as_ref())?
             }
             Request::EnterRoomEverywhere(room) => self.admit_all_sessions_to_room(turn, user, room)?,
             Request::LeaveRoom(session, room) => {
@@ -137,7 +137,8 @@ impl Replica {
             }
             Request::RoomMembers { room, limit, newest } => {
                 let (total, members) = self.rooms.members(room.conversation(), *limit, *newest);
-                Answer::Room { total, members }
+                let names = self.rooms.names(room, &members);
+                Answer::Room { total, members, names }
             }
             Request::InRoom(room, users) => self.who_is_in_room(room, users),
             Request::RoomsOf(session) => Answer::Rooms(self.rooms.of_session(*session)),
@@ -251,6 +252,7 @@ impl Replica {
         user: &UserKey,
         room: &GroupKey,
         stays: bool,
+        name: Option<&Arc<str>>,
     ) -> Result<Answer, Refused> {
         let at = self.clock.tick(turn.now);
         // Drop the cached permission to send: the room may have been muted while the user was not in it.
@@ -259,6 +261,11 @@ impl Replica {
         let is_connected = self.sessions.all.contains_key(&session);
         if is_connected && !self.rooms.enter(session, user.id(), room, stays, at) {
             return Err(TOO_MANY_ROOMS);
+        }
+        if let Some(name) = name
+            && self.level() >= NAMES_LEVEL
+        {
+            self.rooms.set_name(room, user.id(), name);
         }
         Ok(Answer::Done)
     }

@@ -140,7 +140,12 @@ impl Rooms {
             if let Some(state) = self.all.get_mut(&room) {
                 let members = state.remote.remove(&node).unwrap_or_default();
                 // A user who is still in the room through another node stays in the total.
-                state.total -= members.keys().filter(|user| !state.has(user)).count();
+                for user in members.keys() {
+                    if !state.has(user) {
+                        state.total -= 1;
+                        state.names.remove(user);
+                    }
+                }
                 gone.extend(members.into_keys().map(|user| (state.key.clone(), user)));
             }
             self.drop_if_empty(room);

@@ -40,7 +40,7 @@ impl Node {
     }
 
     pub(super) fn enter(&mut self, room: &GroupKey) {
-        self.api(Request::EnterRoom { session: SESSION, room: room.clone(), stays: false });
+        self.api(Request::EnterRoom { session: SESSION, room: room.clone(), stays: false, name: None });
     }
 }
 

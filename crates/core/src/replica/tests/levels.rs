@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::{
-    log::{Fact, FactKey, FactValue, Table},
+    log::{Fact, FactKey, FactValue, GroupKey, Table},
     read::{Position, cluster},
     replica::{BASE_LEVEL, Backlog, LEVEL},
     time::SECOND,
@@ -99,6 +99,20 @@ fn lost_nodes_can_be_forgotten_together_and_can_return() {
     assert_eq!(east.replica.backlog(), [(WEST, Some(Backlog::default()))]);
     east.link_at(NORTH, LEVEL);
     assert_eq!(east.replica.forgotten().iter().map(|(node, _)| *node).collect::<Vec<_>>(), [NodeId(4)]);
+}
+
+#[test]
+fn the_names_of_visitors_reach_peers_only_when_all_nodes_can_read_them() {
+    for (level, is_named) in [(BASE_LEVEL, false), (LEVEL, true)] {
+        let mut east = Node::restart(2).load();
+        east.link_at(WEST, level);
+        east.feed(east.open(SessionId(1)));
+
+        let room = GroupKey::new(Kind::Chatroom, user("show"));
+        east.api(Request::EnterRoom { session: SessionId(1), room, stays: false, name: Some("Ann".into()) });
+        let has_name = |effect: &Effect| matches!(effect, Effect::Send(WEST, Frame::NamedPresence(..)));
+        assert_eq!(east.effects.iter().any(has_name), is_named);
+    }
 }
 
 #[test]

@@ -119,10 +119,15 @@ pub(super) fn fields(object: &mut Object<'_>, user: &UserKey, response: &Respons
             object.flag("more", *more).number("total", *total as u64);
             list(object.key("attributes"), attributes, attribute);
         }
-        Response::RoomInfo { total, members, attributes } => {
+        Response::RoomInfo { total, members, names, attributes } => {
             object.number("total", *total as u64);
             list(object.key("members"), members, |out, (user, joined)| {
-                Object::begin(out).text("user", user).number("at", joined.millis()).end();
+                let mut member = Object::begin(out);
+                member.text("user", user).number("at", joined.millis());
+                if let Some(name) = names.get(user) {
+                    member.text("name", name);
+                }
+                member.end();
             });
             list(object.key("attributes"), attributes, attribute);
         }

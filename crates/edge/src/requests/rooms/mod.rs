@@ -28,7 +28,7 @@ use hongyan_core::{
         self, Direction, HistoryPage, View,
         restrictions::{self, Reason, Restriction},
     },
-    replica::{Answer, MAX_ROOMS, Refused, Request, TOO_MANY_ROOMS},
+    replica::{Answer, MAX_ROOMS, Refused, Request, TOO_MANY_ROOMS, VisitorNames},
     rights::{Action, Rights, Rule},
     store::StoreError,
 };
@@ -268,7 +268,10 @@ async fn enter(session: Arc<Session>, room: Arc<str>, count: usize, create: bool
     if !first.exists {
         open(&session, &key).await?;
     }
-    call(&session, Request::EnterRoom { session: session.id, room: key.clone(), stays: first.stays }).await?;
+    let introduction = session.login.introduction.as_deref().filter(|_| session.is_unregistered());
+    let name = introduction.and_then(|introduction| introduction.name.clone());
+    call(&session, Request::EnterRoom { session: session.id, room: key.clone(), stays: first.stays, name })
+        .await?;
     drop(turn);
 
     // A ban or the closing of the room removes only the sessions that are in it. One that came between the
@@ -338,7 +341,7 @@ async fn info(session: Arc<Session>, room: Arc<str>, limit: usize, newest: bool)
     let lists_members =
         rights.may(Action::Guarded(Rule::OpenRooms)) || rights.may(Action::ModerateRoom(&room));
     let limit = if lists_members { limit } else { 0 };
-    let Answer::Room { total, members } =
+    let Answer::Room { total, members, mut names } =
         call(&session, Request::RoomMembers { room: key.clone(), limit, newest }).await?
     else {
         return Err(wrong_answer());
@@ -350,8 +353,24 @@ async fn info(session: Arc<Session>, room: Arc<str>, limit: usize, newest: bool)
         for member in members.iter().filter_map(|(id, _)| key.key.sibling(id).ok()) {
             people.introduce(&member);
         }
+    } else if !rights.may(Action::Guarded(Rule::Lookup)) {
+        names.clear();
     }
 
-    let attributes = session.hub.read(move |view| read::attributes(view, &key)).await?;
-    Ok(Response::RoomInfo { total, members, attributes })
+    let read =
+        session.hub.read(move |view| Ok((unregistered(view, &key, names)?, read::attributes(view, &key)?)));
+    let (names, attributes) = read.await?;
+    Ok(Response::RoomInfo { total, members, names, attributes })
+}
+
+/// Omits the visitors who have been registered since they entered.
+fn unregistered(view: View<'_>, room: &GroupKey, names: VisitorNames) -> Result<VisitorNames, StoreError> {
+    let mut visitors = VisitorNames::new();
+    for (id, name) in names {
+        let Ok(user) = room.key.sibling(&id) else { continue };
+        if read::profile(view, &user)?.registered.is_none() {
+            visitors.insert(id, name);
+        }
+    }
+    Ok(visitors)
 }
