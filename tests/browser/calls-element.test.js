@@ -61,7 +61,7 @@ test(
     await renewToken(bo, 'bo');
     await bo.event('unread', { total: 0 });
     await bo.run((chat) => chat.close());
-    await bo.page.locator('.shell-call[aria-label="Back to the call"]').waitFor();
+    await bo.page.locator('.shell-active[aria-label="Back to the call"]').waitFor();
     await bo.page.locator(PAGE_BAR).waitFor();
     await plays(bo.page, '.call-sound');
 

@@ -10,7 +10,7 @@ import { describe } from 'node:test';
 import { text } from '../support/sdk-client.js';
 import { jwt } from '../support/signing.js';
 import { until } from '../support/wait.js';
-import { act, connect, inspect, useChatPage } from './support/chat-page.js';
+import { act, connect, inspect, publish, useChatPage } from './support/chat-page.js';
 import { it } from './support/it.js';
 import { DESK, Person, PHONE } from './support/person.js';
 import { Visitor } from './support/site.js';
@@ -119,6 +119,26 @@ describe('the chat fits the person', () => {
     await field.press('Enter');
     await page.locator('.mine .mention', { hasText: '@Mo' }).waitFor();
     await lea.leave();
+  });
+
+  it('writes each number with the digits of the locale', async (t) => {
+    const omar = await connect(t, 'omar');
+    const { id } = await omar.send(text('Hi', 'nur'));
+    await omar.react({ kind: 1, target: 'nur', id }, '👍', true);
+    await publish('omar', 'nur', 'RC:HQVCMsg', { remoteUrl: 'https://files.example/a.aac', duration: 65 });
+    const nur = await Person.arrive('Nur', { ...DESK, locale: 'ar-EG' });
+    const { page } = nur;
+    await page.locator('#login input').first().fill('Nur');
+    await page.keyboard.press('Enter');
+
+    await page.locator('#list .badge', { hasText: '٢' }).waitFor();
+    await until(async () => (await page.title()).includes('٢'), 'the title has the count');
+    assert.doesNotMatch(await page.locator('#list').innerText(), /\d/u);
+
+    await page.locator('#list .chat-open').click();
+    await page.locator('#rows', { hasText: '١:٠٥' }).waitFor();
+    assert.doesNotMatch(await page.locator('#rows').innerText(), /\d/u);
+    await nur.leave();
   });
 
   it('marks edges and selections with forced colours, and names who types in a small group', async (t) => {

@@ -8,6 +8,7 @@
 import { code, errorOf } from '../base/errors.js';
 import { keyOf } from '../model/conversation.js';
 import { fetchPart, parts } from '../parts.js';
+import { PHONE } from '../view/call/icons.js';
 import { addressOf } from './address.js';
 import { disabledIn, joinPageOf, languagesOf } from './attributes.js';
 import { addStyle } from './shell.js';
@@ -136,7 +137,7 @@ export class ChatLoader {
         reveal: this.#owner.reveal,
         drawn: (unread, open) => this.#owner.drawn(run, unread, open),
         callChanged: ({ state, video, key }) => {
-          run.hasCall = state !== 'ended';
+          run.activity = state === 'ended' ? undefined : { icon: PHONE, label: 'call.expand' };
           this.#owner.draw();
           this.#owner.callChanged({ state, video, ...addressOf(key) });
         },

@@ -624,7 +624,7 @@ export class HongyanChat extends Additions {
       isFullScreen: this.#isFloating && this.#isShown && this.isConnected && isPhone(),
       isExpanded: this.#isExpanded,
       unread: this.#shownRun?.unread ?? 0,
-      hasCall: run?.hasCall === true,
+      activity: run?.activity,
     });
     run?.chat?.ui.measure();
     for (const resume of this.#waiting.splice(0)) resume();

@@ -27,8 +27,8 @@ export class Run {
   fault = null;
   /** The code of the error that has caused the fault. */
   faultCause = '';
-  /** Whether a call rings or runs. */
-  hasCall = false;
+  /** @type {import('./shell.js').Activity | undefined} */
+  activity;
   /** The key of the open conversation; '': none. */
   open = '';
   /** The number of unread messages; null: not known yet. @type {number | null} */

@@ -4,8 +4,9 @@
  */
 
 import { countText } from '../model/conversation.js';
-import { PHONE } from '../view/call/icons.js';
 import style from './shell.css';
+
+/** @typedef {{icon: string[], label: string}} Activity goes on in a closed chat, so its button shows it. `label`: a key */
 
 /**
  * @typedef {object} View
@@ -15,7 +16,7 @@ import style from './shell.css';
  * @property {boolean} isFullScreen a floating chat is open on a phone
  * @property {boolean} isExpanded
  * @property {number} unread
- * @property {boolean} hasCall a call rings or runs
+ * @property {Activity} [activity]
  * @property {string} notice key of the text that replaces the chat; '': none
  * @property {string} [reason] is shown instead of the text of the notice
  * @property {boolean} [canRetry]
@@ -149,13 +150,13 @@ export class Shell {
   }
 
   /** @param {View} view */
-  #drawButton({ texts, isFloating, isFullScreen, isExpanded, unread, hasCall }) {
-    const hidesCall = hasCall && !isExpanded;
+  #drawButton({ texts, isFloating, isFullScreen, isExpanded, unread, activity }) {
+    const hidden = isExpanded ? undefined : activity;
     const chatName = unread && texts.isLoaded ? texts.t('shell.unread', { n: unread }) : texts.t('shell.chat');
-    const name = hidesCall ? texts.t('call.expand') : chatName;
-    const closedPath = hasCall ? PHONE[0] : BUBBLE;
+    const name = hidden ? texts.t(hidden.label) : chatName;
+    const closedPath = activity?.icon.join('') ?? BUBBLE;
     this.#button.hidden = !isFloating;
-    this.#button.classList.toggle('shell-call', hidesCall);
+    this.#button.classList.toggle('shell-active', Boolean(hidden));
     this.#button.setAttribute('aria-expanded', String(isFloating && isExpanded));
     this.#button.setAttribute('aria-label', isFullScreen ? texts.t('shell.close') : name);
     this.#path.setAttribute('d', isExpanded ? CLOSE : closedPath);

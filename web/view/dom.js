@@ -40,6 +40,23 @@ export function fill(el, ...children) {
   append(el, children);
 }
 
+/**
+ * Replaces the children of an element. The focus stays on the control with the same `data-focus`, or in its dialog.
+ * @param {import('./ui.js').Ui} ui
+ * @param {HTMLElement} el
+ * @param {...Child} children
+ */
+export function refill(ui, el, ...children) {
+  const hadFocus = el.contains(ui.focused);
+  const name = ui.focused?.getAttribute('data-focus') ?? '';
+  fill(el, ...children);
+  if (!hadFocus) return;
+  const next =
+    el.querySelector(`[data-focus="${CSS.escape(name)}"]`) ??
+    (el.closest('dialog') ?? el.parentElement)?.querySelector('button');
+  /** @type {HTMLElement | null | undefined} */ (next)?.focus({ preventScroll: true });
+}
+
 /** Makes these the children of `el`. Those that are in their place are not moved. @param {Element} el @param {Element[]} children */
 export function arrange(el, children) {
   const wanted = new Set(children);

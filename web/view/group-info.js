@@ -6,7 +6,7 @@ import { withDirection } from '../language/direction.js';
 import { distinctId, fullName } from '../format.js';
 import { KIND } from '../model/conversation.js';
 import { confirm, dialog } from './dialogs.js';
-import { fill, h, icon, iconButton, isComposing } from './dom.js';
+import { fill, h, icon, iconButton, isComposing, refill } from './dom.js';
 import { drawer } from './draw.js';
 import { totalText } from './header.js';
 
@@ -112,12 +112,9 @@ export class GroupInfo {
   /** @param {Values} values */
   #fill(values) {
     const { t } = this.ui;
-    const focus = this.ui.focused?.getAttribute('data-focus');
-    fill(this.#body, this.#head(values), this.#settings(values), this.#members(values), values.canChange && values.hasOptions && h('button', {
+    refill(this.ui, this.#body, this.#head(values), this.#settings(values), this.#members(values), values.canChange && values.hasOptions && h('button', {
       type: 'button', class: 'leave', 'data-focus': 'leave', onclick: () => this.#closeAnd(this.actions.leave),
     }, icon('logout'), t('group.leave')));
-    const next = focus && this.#body.querySelector(`[data-focus="${CSS.escape(focus)}"]`);
-    if (next instanceof HTMLElement) next.focus({ preventScroll: true });
   }
 
   /** @param {Values} values */

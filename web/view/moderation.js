@@ -5,9 +5,9 @@
 import { distinctId } from '../format.js';
 import { directionOf } from '../language/direction.js';
 import { keyOf, KIND } from '../model/conversation.js';
-import { explain, field, formDialog, refill, select } from './contacts/controls.js';
+import { explain, field, formDialog, select } from './contacts/controls.js';
 import { confirm, dialog } from './dialogs.js';
-import { h, setText } from './dom.js';
+import { h, refill, setText } from './dom.js';
 import { previewIn } from './preview.js';
 import { reactionLabel } from './thread/reactions.js';
 

@@ -35,8 +35,8 @@ const PAGE = 0.875;
 
 /** @param {Row} row */
 const itemOf = (row) => ('item' in row ? row.item : undefined);
-/** Runs an action of a row's menu, by its icon. @param {{actions: import('./menu.js').Action[]} | undefined} row @param {string} symbol */
-const runAction = (row, symbol) => row?.actions.find((action) => action.icon === symbol)?.run();
+/** Runs an action of a row's menu, by its icon. @param {{entries: import('./menu.js').Action[]} | undefined} row @param {string} symbol */
+const runAction = (row, symbol) => row?.entries.find((action) => action.icon === symbol)?.run();
 /** Changes with the messages of a thread. @param {import('../model/types.js').Thread} [thread] */
 const versionOf = (thread) => thread?.loaded && `${thread.key} ${thread.items.length} ${newestId(thread)} ${thread.items.some((i) => i.unfinished)}`;
 

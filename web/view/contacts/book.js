@@ -3,10 +3,10 @@
  */
 
 import { dialog } from '../dialogs.js';
-import { fill, h } from '../dom.js';
+import { fill, h, refill } from '../dom.js';
 import { drawer } from '../draw.js';
 import { countBadge } from '../list/pieces.js';
-import { entry, personContent, personValues, refill, searchField, whileOpen } from './controls.js';
+import { entry, personContent, personValues, searchField, whileOpen } from './controls.js';
 import { findPeople } from './find.js';
 import { PagedList } from './paged-list.js';
 import { showRequests } from './requests.js';

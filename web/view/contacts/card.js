@@ -8,21 +8,9 @@ import { code } from '../../base/errors.js';
 import { keyOf, KIND } from '../../model/conversation.js';
 import { canRemove, canRename, roleOf } from '../../model/roles.js';
 import { confirm, dialog } from '../dialogs.js';
-import { h, icon, setText } from '../dom.js';
+import { h, icon, refill, setText } from '../dom.js';
 import { drawer } from '../draw.js';
-import {
-  attempt,
-  dangerRow,
-  editText,
-  explain,
-  field,
-  formDialog,
-  refill,
-  row,
-  rows,
-  toggle,
-  whileOpen,
-} from './controls.js';
+import { attempt, dangerRow, editText, explain, field, formDialog, row, rows, toggle, whileOpen } from './controls.js';
 import { transferTo } from './group-admin.js';
 import { editCard } from './own-card.js';
 

@@ -6,7 +6,7 @@ import { directionOf } from '../../language/direction.js';
 import { code, reasonOf } from '../../base/errors.js';
 import { distinctId } from '../../format.js';
 import { dialog } from '../dialogs.js';
-import { fill, h, icon, isComposing, setText } from '../dom.js';
+import { h, icon, isComposing, setText } from '../dom.js';
 
 /** @typedef {import('../ui.js').Ui} Ui */
 /** @typedef {import('../dom.js').Child} Child */
@@ -66,23 +66,6 @@ export function attempt(ui, action, reasons) {
 export function whileOpen(opened, source, name, listener) {
   source.addEventListener(name, listener);
   opened.addEventListener('close', () => source.removeEventListener(name, listener));
-}
-
-/**
- * Replaces the children of an element. The focus stays on the control with the same `data-focus`, or in its dialog.
- * @param {Ui} ui
- * @param {HTMLElement} el
- * @param {...Child} children
- */
-export function refill(ui, el, ...children) {
-  const hadFocus = el.contains(ui.focused);
-  const name = ui.focused?.getAttribute('data-focus') ?? '';
-  fill(el, ...children);
-  if (!hadFocus) return;
-  const next =
-    el.querySelector(`[data-focus="${CSS.escape(name)}"]`) ??
-    (el.closest('dialog') ?? el.parentElement)?.querySelector('button');
-  /** @type {HTMLElement | null | undefined} */ (next)?.focus({ preventScroll: true });
 }
 
 /**

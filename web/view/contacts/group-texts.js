@@ -8,11 +8,11 @@ import { fullTime } from '../../format.js';
 import { directionOf } from '../../language/direction.js';
 import { KIND } from '../../model/conversation.js';
 import { dialog } from '../dialogs.js';
-import { h, iconButton } from '../dom.js';
+import { h, iconButton, refill } from '../dom.js';
 import { drawer } from '../draw.js';
 import { formatted } from '../formatted.js';
 import { markedPreview } from '../preview.js';
-import { editText, refill, whileOpen } from './controls.js';
+import { editText, whileOpen } from './controls.js';
 
 /** @typedef {import('../../chat/contacts.js').Contacts} Contacts */
 /** @typedef {import('../../../sdk/js/host/types.js').HostedGroup} HostedGroup */

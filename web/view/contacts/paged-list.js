@@ -4,8 +4,8 @@
  * Rows that are buttons with the class `person` share one tab stop. The arrow keys move the focus between them.
  */
 
-import { fill, focusIn, h } from '../dom.js';
-import { explain, refill } from './controls.js';
+import { fill, focusIn, h, refill } from '../dom.js';
+import { explain } from './controls.js';
 
 /**
  * @template T

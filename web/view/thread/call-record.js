@@ -21,12 +21,13 @@ export const callRecord = ({ canCall, call }) => ({
   },
 
   draw(values, { ui }) {
-    if (!values) return { kind: 'call', body: null };
+    if (!values) return { kind: 'file', body: null };
 
     const { isVideo, outcome, title, fact, isButton } = values;
     const inner = attachmentParts(isVideo ? CAMERA : PHONE, title, [fact]);
-    const props = { class: 'attachment call-record', 'data-outcome': outcome };
+    const alert = outcome === 'missed' ? ' attachment-alert' : '';
+    const props = { class: `attachment attachment-event${alert} call-record`, 'data-outcome': outcome };
     const buttonProps = { ...props, type: 'button', title: ui.t('call.again'), onclick: () => call(isVideo) };
-    return { kind: 'call', body: isButton ? h('button', buttonProps, inner) : h('div', props, inner) };
+    return { kind: 'file', body: isButton ? h('button', buttonProps, inner) : h('div', props, inner) };
   },
 });

@@ -16,69 +16,72 @@ import { rowValues, threadRowDrawer } from './row.js';
  * @typedef {import('../menu.js').Action} Action
  * @typedef {import('./types.js').Scene} Scene
  * @typedef {import('./folds.js').Folds} Folds
+ * @typedef {Element | {x: number, y: number}} Anchor
  */
 
 /** Elements of all rows in the page: those of about 300 messages. */
 const ELEMENTS = 3600;
 
 /** A row with its element, and with the latest state for its listeners. */
-class DrawnRow {
+export class DrawnRow {
   /** @type {HTMLLIElement | undefined} */
   #li;
   #scene;
+  #folds;
   #drawRow;
   #drawAlbum;
 
   /** @param {Row} row @param {Scene} scene @param {Folds} folds */
   constructor(row, scene, folds) {
     this.row = row;
+    this.key = row.key;
+    this.ui = scene.ui;
+    this.actions = scene.actions;
     this.#scene = scene;
-
-    const { key } = row;
-    const item = () => /** @type {import('../../model/rows.js').Bubble} */ (this.row).item;
-    /** @type {import('./types.js').RowContext} */
-    const context = {
-      ui: scene.ui,
-      actions: scene.actions,
-      key,
-      item,
-      openMenu: (anchor) => this.openMenu(anchor),
-      openAlbumMenu: (anchor) => this.#showMenu(anchor, this.actions, this.li.closest('.album')),
-      reveal: () => scene.people.reveal(item().id),
-      fold: (element, fold) => folds.add(element, key, fold),
-    };
-    this.#drawRow = threadRowDrawer(context);
-    this.#drawAlbum = albumDrawer(context);
+    this.#folds = folds;
+    this.#drawRow = threadRowDrawer(this);
+    this.#drawAlbum = albumDrawer(this);
   }
 
   get li() {
     return /** @type {HTMLLIElement} */ (this.#li);
   }
 
-  get actions() {
-    return actionsOf(this.#scene.ui, this.row, this.#scene.actions);
+  /** The entries of its menu. */
+  get entries() {
+    return actionsOf(this.ui, this.row, this.actions);
   }
 
-  /** @param {Element | {x: number, y: number}} anchor */
-  openMenu(anchor) {
-    const album = this.li.closest('.album');
-    if (!album) return this.#showMenu(anchor, this.actions, this.li);
+  /** The message as it is now. */
+  item = () => /** @type {import('../../model/rows.js').Bubble} */ (this.row).item;
 
-    const { ui, actions } = this.#scene;
-    const ofPhoto = () => actionsOf(ui, alone(this.row), actions);
+  /** Shows a hidden message. */
+  reveal = () => this.#scene.people.reveal(this.item().id);
+
+  /** Limits the height of an element. @type {(element: Element, fold: import('./folds.js').Fold) => void} */
+  fold = (element, fold) => this.#folds.add(element, this.key, fold);
+
+  /** Has no entry for this photo alone. @param {Anchor} anchor */
+  openAlbumMenu = (anchor) => this.#showMenu(anchor, this.entries, this.li.closest('.album'));
+
+  /** @param {Anchor} anchor */
+  openMenu = (anchor) => {
+    const album = this.li.closest('.album');
+    if (!album) return this.#showMenu(anchor, this.entries, this.li);
+
+    const ofPhoto = () => actionsOf(this.ui, alone(this.row), this.actions);
     /** @type {Action} */
     const single = {
-      label: ui.t('message.single'),
+      label: this.ui.t('message.single'),
       icon: 'image',
       run: () => this.#showMenu(anchor, ofPhoto(), this.li),
     };
-    this.#showMenu(anchor, ofPhoto().length ? [...this.actions, single] : [], album);
-  }
+    this.#showMenu(anchor, ofPhoto().length ? [...this.entries, single] : [], album);
+  };
 
-  /** @param {Element | {x: number, y: number}} anchor @param {Action[]} actions @param {Element | null} subject */
-  #showMenu(anchor, actions, subject) {
-    const { ui } = this.#scene;
-    openMenu(ui, anchor, actions, ui.t('message.actions'), subject ?? undefined);
+  /** @param {Anchor} anchor @param {Action[]} entries @param {Element | null} subject */
+  #showMenu(anchor, entries, subject) {
+    openMenu(this.ui, anchor, entries, this.ui.t('message.actions'), subject ?? undefined);
   }
 
   /** @param {Row} row @returns {number} the number of its elements */
@@ -89,7 +92,7 @@ class DrawnRow {
     this.#li = li;
     if (!old || old === li) return size;
 
-    const hadFocus = old.contains(this.#scene.ui.focused);
+    const hadFocus = old.contains(this.ui.focused);
     old.replaceWith(li);
     if (hadFocus) li.focus({ preventScroll: true });
     return size;

@@ -21,15 +21,9 @@
  */
 
 /**
- * @typedef {object} RowContext what a drawing function gets beside its values
- * @property {Ui} ui
- * @property {MessageActions} actions
- * @property {string} key of the row
- * @property {() => Item} item the message as it is now, for listeners
- * @property {(anchor: Element | {x: number, y: number}) => void} openMenu
- * @property {(anchor: Element | {x: number, y: number}) => void} openAlbumMenu has no entry for this photo alone
- * @property {() => void} reveal shows a hidden message
- * @property {(element: Element, fold: import('./folds.js').Fold) => void} fold limits the height of an element
+ * What a drawing function gets beside its values.
+ * @typedef {Pick<import('./row-list.js').DrawnRow,
+ *   'ui' | 'actions' | 'key' | 'item' | 'openMenu' | 'openAlbumMenu' | 'reveal' | 'fold'>} RowContext
  */
 
 /**
