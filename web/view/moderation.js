@@ -271,7 +271,8 @@ export function showPenalties({ ui, sdk, store }, c) {
     const until = user[end];
     if (!until) return null;
 
-    const person = store.people.withSupplied({ ...store.people.own(user.id), name: user.name || user.id });
+    const known = store.people.own(user.id);
+    const person = store.people.withSupplied({ ...known, name: user.name || known.name });
     const time = new Date(until).toLocaleString(ui.texts.locale, { dateStyle: 'medium', timeStyle: 'short' });
     // A duration of 0 lifts a penalty.
     const lift = () => attempt(() => sdk.moderation[penalty](c, user.id, 0).then(() => (user[end] = null)));
