@@ -30,6 +30,10 @@ function holdPictures() {
   window.releasePictures = resolve;
 }
 
+/** The texts that describe an element to screen readers. */
+const descriptionOf = (locator) =>
+  locator.evaluate((el) => (el.ariaDescribedByElements ?? []).map((part) => part.textContent).filter(Boolean));
+
 /** Runs an action on one photo of an album. */
 async function actOnPhoto(photo, name) {
   await act(photo, 'Only this one…');
@@ -102,6 +106,7 @@ describe('an album', () => {
     await act(photo(ben, 3), '👍');
     await ava.page.locator('.bubble-album > .reactions .reaction').waitFor();
     assert.equal(await ava.page.locator('.reaction').count(), 1);
+    assert.deepEqual(await descriptionOf(photo(ava, 4)), ['At the lake', '👍 1']);
     await inspect(ava, 'five-photos-desk');
     await inspect(ben, 'five-photos-phone');
 
@@ -109,13 +114,18 @@ describe('an album', () => {
     const time = await photo(ava, 0).locator('.meta').boundingBox();
     await ava.page.mouse.click(time.x + time.width / 2, time.y + time.height / 2);
     await ava.page.locator('.viewer-stage').waitFor();
-    await ava.page.locator('.viewer-next').press('Enter');
+    await ava.page.keyboard.press('Tab');
+    await ava.page.locator('.viewer-next:focus').press('Enter');
     await ava.page.locator('.viewer-previous').press('Enter');
     await ava.page.keyboard.press('Enter');
     assert.equal(await ava.page.locator('.viewer:focus').count(), 1, 'it stays open at the first photo');
     await ava.page.keyboard.press('Escape');
     await photo(ava, 0).locator('img').click({ button: 'right' });
     await ava.page.getByRole('menuitem', { name: 'Reply' }).waitFor();
+    for (const entry of await ava.page.getByRole('menuitem').all()) {
+      assert.ok(await entry.evaluate((el) => el.matches(':focus')), 'the arrows follow the order on the screen');
+      await ava.page.keyboard.press('ArrowDown');
+    }
     await ava.page.keyboard.press('Escape');
 
     await actOnPhoto(photo(ben, 1), 'Reply');
@@ -241,6 +251,7 @@ describe('a selection', () => {
       await page.keyboard.press('Shift+ArrowDown');
       await hasCount(1);
       assert.equal(await page.locator('[role=checkbox][aria-checked=true]:focus').count(), 1);
+      await page.getByRole('checkbox', { name: 'You: three', checked: true }).waitFor();
       await page.keyboard.press('Space');
       await hasCount(0);
       await page.keyboard.press('ArrowUp');
@@ -248,6 +259,7 @@ describe('a selection', () => {
       await page.keyboard.press('Escape');
       await page.locator('#input').waitFor();
       assert.equal(await page.locator('.album .message:focus').count(), 1);
+      assert.equal(await page.locator('.selection-count').textContent(), '', 'the next count is a change');
 
       await act(user.message('one'), 'Select');
       await hasCount(1);

@@ -96,7 +96,8 @@ export class Selecting {
   check(items) {
     if (!this.#open || !this.#areSelectable(items)) return undefined;
 
-    const sender = this.#needs.store.people.name(items[0].from, this.#open.key);
+    const { ui, store } = this.#needs;
+    const sender = items[0].mine ? ui.t('you') : store.people.name(items[0].from, this.#open.key);
     return {
       state: this.#open.selection.stateOf(items),
       label: `${sender}: ${summaryOf(this.#needs, items)}`,

@@ -34,13 +34,15 @@ export function openMenu(ui, anchor, actions, label, subject) {
   const returnFocus = rememberFocus(ui);
   const opener = anchor instanceof Element && anchor.ariaHasPopup ? anchor : null;
   const closed = new AbortController();
-  const items = actions.map((a) => h('button', {
+  const buttons = actions.map((a) => h('button', {
     type: 'button', role: 'menuitem', tabindex: -1, class: a.danger ? 'danger' : '',
     onclick: () => { close(true); a.run(); },
   }, a.icon && icon(a.icon), a.label));
-  const emoji = items.filter((_, i) => !actions[i].icon);
+  const rows = buttons.filter((_, i) => actions[i].icon);
+  const emoji = buttons.filter((_, i) => !actions[i].icon);
+  const items = [...rows, ...emoji];
   const menu = h('div', { class: 'menu', part: 'menu', role: 'menu', 'aria-label': label },
-    items.filter((_, i) => actions[i].icon), emoji.length > 0 && h('div', { class: 'menu-emoji', role: 'group' }, emoji));
+    rows, emoji.length > 0 && h('div', { class: 'menu-emoji', role: 'group' }, emoji));
 
   /** @param {boolean} [giveBack] whether the focus returns to where it was */
   function close(giveBack = false) {

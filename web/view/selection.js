@@ -75,6 +75,8 @@ export class SelectionView {
     this.#bar.hidden = !values;
     this.#bar.parentElement?.classList.toggle('selecting', values !== null);
     if (!values) {
+      // Screen readers tell only a change, and the next selection can begin with the same count.
+      setText(this.#count, '');
       if (hadFocus) this.#log.focus({ preventScroll: true });
       return;
     }

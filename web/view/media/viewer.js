@@ -73,7 +73,7 @@ export class Viewer {
       class: 'icon-button viewer-previous',
     });
     this.#next = iconButton('next', t('viewer.next'), () => this.#step(1), { class: 'icon-button viewer-next' });
-    const close = iconButton('close', t('close'), () => this.dialog.close(), { autofocus: true });
+    const close = iconButton('close', t('close'), () => this.dialog.close());
 
     const props = {
       class: 'viewer',
@@ -83,6 +83,8 @@ export class Viewer {
     };
     const bar = h('div', { class: 'viewer-bar' }, this.#count, this.#zoomButtons, this.#save, close);
     this.dialog = new Dialog(ui, h('dialog', props, this.#stage, this.#previous, this.#next, bar));
+    // Tab goes on to the first control. From the last one, it would leave the chat.
+    this.dialog.element.focus({ preventScroll: true });
     followRecalls(this.dialog, list, (id) => id === list[this.index].id && this.#show());
     this.#listen();
     this.#show();

@@ -62,6 +62,12 @@ function drawAlbum({ sender, head, caption, fold }, context) {
   return { li, list, updateReactions: reactionsDrawer(end, context), updateCheck: checkDrawer(ui, li) };
 }
 
+/** Screen readers tell only what has the focus. The quote, caption and reactions are outside of it. @param {Element} album */
+function describeFocusable(album) {
+  const shared = [...album.querySelectorAll('.bubble-album > :not(.album-photos, .message-name)')];
+  for (const element of album.querySelectorAll('.tile, .message-check')) element.ariaDescribedByElements = shared;
+}
+
 /**
  * @param {RowContext} context of the first photo, whose message has the caption and the reactions
  * @returns {(values: Values, photos: Element[]) => HTMLElement}
@@ -75,6 +81,7 @@ export function albumDrawer(context) {
     li.classList.toggle('first', isFirst);
     li.classList.toggle('last', isLast);
     arrange(list, photos);
+    describeFocusable(li);
     return li;
   };
 }
