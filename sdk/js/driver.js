@@ -91,6 +91,9 @@ export class Driver {
   /** @type {string | null} not stored yet; null: nothing to store */
   #cursor = null;
   #unsentChanged = false;
+
+  /** The keys of sends, by the page's objects. @type {WeakMap<object, string>} */
+  #sendKeys = new WeakMap();
   /** @type {string | null} the user with whom this device has last used the token, or another one of its owner */
   #expectedUser = null;
 
@@ -218,7 +221,9 @@ export class Driver {
     return records.filter(({ key, frame }) => frame && !this.#sends.has(key)).map(({ key, frame }) => {
       /** @type {Promise<Message>} */
       const result = new Promise((resolve, reject) => this.#sends.set(key, { resolve, reject }));
-      return { ...unsentMessage(frame), result };
+      const message = { ...unsentMessage(frame), result };
+      this.#sendKeys.set(message, key);
+      return message;
     });
   }
 
@@ -232,13 +237,26 @@ export class Driver {
     this.#run({ type: 'wake', networkChanged: true });
   }
 
-  /** @param {any} frame a `send` frame without `r` @returns {Promise<Message>} */
-  send(frame) {
+  /** @param {any} frame a `send` frame without `r` @param {object} [message] for `withdraw` @returns {Promise<Message>} */
+  send(frame, message = frame) {
     return new Promise((resolve, reject) => {
       const key = randomName('');
       this.#sends.set(key, { resolve, reject });
+      this.#sendKeys.set(message, key);
       this.#run({ type: 'send', key, frame });
     });
+  }
+
+  /** @param {object} message */
+  withdraw(message) {
+    const key = this.#sendKeys.get(message);
+    if (!key) return;
+
+    // Before the first connection, the sends of an earlier page are only in the storage.
+    const user = this.session.user ?? this.#expectedUser;
+    const sends = user === null ? [] : this.#tab.unsent.loadOne(user, this.device, key);
+    if (sends.length > 0) this.#run({ type: 'adopt', sends });
+    this.#run({ type: 'withdraw', key });
   }
 
   /** @param {any} frame a request without `r` @returns {Promise<any>} the `ok` frame */

@@ -22,6 +22,7 @@ export const CLOSE_CODES = new Map([
  * - `closed`: the client is not connected, or `disconnect` was called;
  * - `network`: the connection was lost and the SDK does not repeat the operation;
  * - `dropped`: a chatroom has discarded the message, which is in the error's `discarded`;
+ * - `withdrawn`: `withdraw` was called. The error has the message's `cid` if a server may have received it;
  * - `token_failed`: the option `getToken` has failed, and is called again;
  * - `no_url`: the option `url` is missing, and the SDK was not loaded from a node;
  * - `storage_full`: there is no connection, and no room to store the message until there is one.

@@ -209,6 +209,7 @@ export class Session {
       case 'restored': return this.#restore(now, input);
       case 'adopt': return this.#adopt(now, input.sends);
       case 'drop': return this.#drop(input);
+      case 'withdraw': return this.#withdraw(input.key);
       case 'rename': return this.#rename(now, input.device);
       case 'token': return this.#newToken(now, input);
       case 'renew': return this.#renew(now, input.token);
@@ -516,6 +517,11 @@ export class Session {
     for (const send of this.outbox.takeByKeys(keys, onlyNew)) this.#settleSend(send, undefined, error);
   }
 
+  /** @param {string} key of a send */
+  #withdraw(key) {
+    for (const send of this.outbox.takeByKeys([key], false)) this.#settleSend(send, undefined, withdrawnError(send));
+  }
+
   /** Settles the calls that wait for a cursor: those that have it, or all. @param {HongyanError} [error] */
   #settleAwaiting(error) {
     this.#awaitingCursor = this.#awaitingCursor.filter(({ key, live }) => {
@@ -594,6 +600,11 @@ function limitsOf(rights) {
 function droppedError(discarded) {
   const why = 'the chatroom has discarded the message: it is at its rate limit (groups.room_rate), or stopped';
   return Object.assign(new HongyanError('dropped', why), { discarded });
+}
+
+/** No server has stored a send whose id is outdated or missing. @param {import('./outbox.js').Send} send */
+function withdrawnError({ frame, isOutdated }) {
+  return Object.assign(new HongyanError('withdrawn', 'the page has withdrawn the message'), { cid: isOutdated ? undefined : frame.id });
 }
 
 function notConnected() {

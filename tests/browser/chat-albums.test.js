@@ -97,7 +97,8 @@ describe('an album', () => {
     await ava.page.evaluate('releasePictures()');
     await ben.open('Ava');
     for (const one of [ava, ben]) await hasAlbum(one, [3, 2]);
-    assert.equal(await ava.page.inputValue('#input'), 'more\nwords', 'an early Enter ends the caption');
+    assert.equal(await ava.page.inputValue('#input'), 'words', 'an early Enter ends the caption');
+    await ben.page.locator('.album ~ .message', { hasText: 'more' }).waitFor();
     await ava.page.fill('#input', '');
     await ben.page.reload();
     await hasAlbum(ben, [3, 2]);

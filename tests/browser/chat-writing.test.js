@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { describe } from 'node:test';
 import { act, publish, useChatPage } from './support/chat-page.js';
 import { it } from './support/it.js';
-import { Person } from './support/person.js';
+import { DESK, Person, PHONE } from './support/person.js';
 import { Visitor } from './support/site.js';
 import { until } from '../support/wait.js';
 
@@ -98,6 +98,23 @@ describe('the text field', () => {
     await page.keyboard.type('!');
     assert.equal(await page.inputValue('#input'), '😎👍!');
     await cy.leave();
+  });
+
+  it('has the focus after a reload of the page, except on a phone', async () => {
+    for (const [name, device, focused] of [
+      ['Writing-hal', DESK, 1],
+      ['Writing-ida', { ...PHONE, viewport: DESK.viewport }, 0],
+    ]) {
+      const user = await Person.login(name, device);
+      await user.begin('writing-bo');
+      await user.page.fill('#input', 'draft ');
+      await user.page.reload();
+      await until(async () => (await user.page.inputValue('#input')) === 'draft ', 'the draft');
+      assert.equal(await user.page.locator('#input:focus').count(), focused, name);
+      await user.page.keyboard.type('abc');
+      assert.equal(await user.page.inputValue('#input'), focused ? 'draft abc' : 'draft ');
+      await user.leave();
+    }
   });
 
   it('keeps a correction, and the draft under it, in another chat and through a reload', async () => {

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { describe } from 'node:test';
 import { client } from '../support/sdk-client.js';
 import { until } from '../support/wait.js';
-import { holds, inspect, publish, useChatPage } from './support/chat-page.js';
+import { connect, holds, inspect, publish, useChatPage } from './support/chat-page.js';
 import { it } from './support/it.js';
 import { Person, PHONE } from './support/person.js';
 import { Visitor } from './support/site.js';
@@ -96,6 +96,31 @@ describe('voice', () => {
     await page.reload();
     await received(4);
     await gus.leave();
+  });
+
+  it('a text stays behind a recording that is still being converted', async (t) => {
+    const [kim, lee] = [await Person.login('Kim'), await connect(t, 'lee')];
+    const { page } = kim;
+    await kim.begin('lee');
+    await page.evaluate(fakeMicrophone);
+    await page.evaluate(() => {
+      const { promise, resolve } = Promise.withResolvers();
+      const { decodeAudioData } = BaseAudioContext.prototype;
+      window.release = resolve;
+      BaseAudioContext.prototype.decodeAudioData = function (data) {
+        return promise.then(() => decodeAudioData.call(this, data));
+      };
+    });
+    await page.locator('#record').click();
+    await until(async () => (await page.textContent('#record-time')) >= '0:01', 'a second is recorded');
+    await page.locator('#record-send').click();
+    await page.keyboard.type('ok\n');
+    await page.evaluate('release()');
+
+    const types = async () => (await lee.history(1, 'kim')).messages.map(({ type }) => type);
+    await until(async () => (await types()).length === 2, 'both messages');
+    assert.deepEqual(await types(), ['RC:VcMsg', 'RC:TxtMsg']);
+    await kim.leave();
   });
 
   it('a running recording outlasts the removal of its element', async (t) => {

@@ -103,7 +103,7 @@ export async function changeAll({ ui, unconfirmed }, change, items) {
 /**
  * Recalls one message at once, and several after a question.
  *
- * @param {Needs<'ui' | 'store' | 'uploads' | 'unconfirmed'>} page
+ * @param {Needs<'ui' | 'chat' | 'uploads' | 'unconfirmed'>} page
  * @param {Item[]} items
  */
 export async function askAndRecall(page, items) {
@@ -115,18 +115,25 @@ export async function askAndRecall(page, items) {
 /**
  * Recalls the messages that are sent, and drops the others.
  *
- * @param {Needs<'ui' | 'store' | 'uploads' | 'unconfirmed'>} page
+ * @param {Needs<'ui' | 'chat' | 'uploads' | 'unconfirmed'>} page
  * @param {Item[]} items
  */
 export function recall(page, items) {
-  const { store, uploads } = page;
   const sent = items.filter(({ state }) => state === 'sent');
-  const onTheWay = items.filter(({ state, upload }) => state === 'sending' && !upload);
-  for (const item of items) if (item.state === 'failed' || item.upload) uploads.drop(item);
+  for (const item of items) if (item.state !== 'sent') withdraw(page, item);
   changeAll(page, 'recall', sent);
+}
 
-  // A message that the SDK already has cannot be stopped. It is recalled when the node has stored it.
-  if (onTheWay.length) store.addEventListener('change', () => recall(page, onTheWay), { once: true });
+/**
+ * Drops a message from the queue and from the SDK. If the node may have it, its recall is stored like any other.
+ *
+ * @param {Needs<'chat' | 'uploads' | 'unconfirmed'>} page
+ * @param {Item} item
+ */
+async function withdraw({ chat, uploads, unconfirmed }, item) {
+  uploads.drop(item);
+  const cid = await chat.sending.withdraw(item);
+  if (cid) unconfirmed.change({ change: 'recall', message: { ...item, cid } });
 }
 
 /**

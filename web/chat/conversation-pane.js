@@ -82,9 +82,9 @@ export function conversationPane(needs) {
 function composerOf(needs, thread, slowMode) {
   const { ui, store, navigation, actions, chat, uploads, memory, groups } = needs;
   return new Composer(ui, {
-    send(type, content, options) {
+    send(key, type, content, options) {
       thread.follow();
-      chat.sending.send(type, content, store.open, options);
+      chat.sending.send(type, content, key, options);
     },
     attach(key, files, fields, options) {
       thread.follow();

@@ -69,8 +69,15 @@ export class Navigation extends EventTarget {
 
     const { wanted } = this;
     const isAllowed = this.root.isConnected && (!store.only || wanted === store.only);
-    if (isAllowed && wanted !== store.open && store.conversations.has(wanted)) this.open(wanted, 'none');
+    if (isAllowed && wanted !== store.open && store.conversations.has(wanted)) this.open(wanted, this.#firstFocus());
     if (this.#notified && this.#notified === store.open) this.showNotified();
+  }
+
+  /** A page that opens a conversation is ready for typing, unless that could bring up the keyboard of a phone. */
+  #firstFocus() {
+    const { ui } = this;
+    const isFree = ui.isPage && !ui.frame.contains(ui.focused);
+    return isFree && matchMedia('(hover: hover) and (pointer: fine)').matches ? 'field' : 'none';
   }
 
   /** The user has tapped a notification. The chat may not be shown yet. @param {string} key */

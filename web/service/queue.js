@@ -112,7 +112,13 @@ export class Queue {
     const place = this.#placeOf(lane, id, lock);
     this.#own.set(id, place);
     this.#write(place, value);
-    if (!blob || blob.size > MAX_SIZE) return;
+    if (blob) this.setFile(id, blob);
+  }
+
+  /** @param {string} id @param {Blob} blob */
+  setFile(id, blob) {
+    const place = this.#own.get(id);
+    if (!place || blob.size > MAX_SIZE) return;
 
     this.#storage.setItem(HAS_FILES, '1');
     this.#transact('readwrite', (table) => table.put({ key: id, blob, owner: place.owner }));

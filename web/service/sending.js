@@ -11,6 +11,7 @@ import { admit } from './admission.js';
 /** @typedef {import('../../sdk/js/host/types.js').SendOptions} SendOptions */
 /** @typedef {import('../model/types.js').Item} Item */
 /** @typedef {import('../model/types.js').Message} Message */
+/** @typedef {{message: object, result: Promise<Message>}} Delivery `message`: the object by which the SDK knows it */
 
 /** If the server has not stored a message after this time, the connection is checked, ms. */
 const SLOW = 3000;
@@ -25,6 +26,8 @@ export class Sending extends EventTarget {
   /** Characters of the messages that are being sent. */
   #uploading = 0;
   #sent = 0;
+  /** What the SDK is sending, by `local`. @type {Map<string, Delivery>} */
+  #deliveries = new Map();
   /** Can take over a new message, and then returns the result of `send`. @type {(item: Item) => Promise<unknown> | undefined} */
   intercept = () => undefined;
 
@@ -87,11 +90,12 @@ export class Sending extends EventTarget {
    *
    * @param {{kind: number, target: string, type: string, content: any, result: Promise<Message>} & SendOptions} message
    */
-  follow({ kind, target, type, content, result, ...rest }) {
+  follow(message) {
+    const { kind, target, type, content, result, ...rest } = message;
     const { key } = this.store.conversation(kind, target);
     // Another attempt is the user's, so it waits for limits even if the first one has not.
     const item = this.addPending(key, type, content, sendOptions({ ...rest, waitOnLimits: undefined }));
-    if (item) this.#deliver(key, item, result);
+    if (item) this.#deliver(key, item, { message, result });
   }
 
   /** What a message has to wait for, if its group does not exist yet. @param {string} key */
@@ -109,26 +113,29 @@ export class Sending extends EventTarget {
   /**
    * @param {string} key
    * @param {Item} item
-   * @param {Promise<Message>} [result] if it has been sent already
+   * @param {Delivery} [delivery] if it has been sent already
    * @returns {Promise<unknown>} the error, if the message has failed
    */
-  async #deliver(key, item, result) {
+  async #deliver(key, item, delivery) {
     const { kind, target, type, content, options, local = '' } = item;
     const size = JSON.stringify(content).length;
     this.#uploading += size;
     const slow = setTimeout(() => this.dispatchEvent(new Event('slow')), SLOW + this.#uploading / SLOW_LINE);
     try {
-      const admission = !result && this.admit(key);
+      const admission = !delivery && this.admit(key);
       if (admission) await admission;
-      const sent = await (result ?? this.client.send({ kind, target, type, content, ...options }));
-      this.store.setSent(key, local, sent);
+      const message = { kind, target, type, content, ...options };
+      delivery ??= { message, result: this.client.send(message) };
+      this.#deliveries.set(local, delivery);
+      this.store.setSent(key, local, await delivery.result);
       this.permissions.written(key);
       this.dispatchEvent(new Event('sent'));
       return undefined;
     } catch (e) {
-      this.fail(item, e);
+      if (code(e) !== 'withdrawn') this.fail(item, e);
       return e;
     } finally {
+      this.#deliveries.delete(local);
       this.#uploading -= size;
       clearTimeout(slow);
     }
@@ -151,10 +158,30 @@ export class Sending extends EventTarget {
     this.dispatchEvent(new CustomEvent('failed', { detail: item }));
   }
 
-  /** @param {Item} item */
+  /**
+   * Takes a message back from the SDK.
+   * @param {Item} item
+   * @returns {Promise<string | undefined>} its `cid`, if the node may have it
+   */
+  async withdraw({ local = '' }) {
+    const delivery = this.#deliveries.get(local);
+    if (!delivery) return undefined;
+
+    this.client.withdraw(delivery.message);
+    const { cid } = await delivery.result.catch((error) => error);
+    return cid;
+  }
+
+  /** @param {Item} item a withdrawn one has no `id`, and may never have arrived */
   async recall(item) {
-    await this.client.recall(item);
-    this.store.recall(keyOf(item.kind, item.target), item.id);
+    try {
+      await this.client.recall(item);
+    } catch (e) {
+      if (item.id || code(e) !== 'not_found') throw e;
+    }
+    const key = keyOf(item.kind, item.target);
+    const id = item.id || this.store.threads.get(key)?.items.find(({ cid }) => cid === item.cid)?.id;
+    if (id) this.store.recall(key, id);
   }
 
   /**

@@ -53,7 +53,7 @@ export class Unconfirmed extends EventTarget {
 
   /** The change for which a message waits. A recall matters most. @param {{id: string}} message */
   changeOf({ id }) {
-    const changes = [...this.#late].filter((late) => late.id === id).map((late) => late.change);
+    const changes = [...this.#late].filter((late) => id && late.id === id).map((late) => late.change);
     return changes.includes('recall') ? 'recall' : changes.at(-1);
   }
 

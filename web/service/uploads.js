@@ -43,6 +43,7 @@ import { essenceOf, mustWait } from './upload-rules.js';
  * @typedef {object} Recording
  * @property {number} duration seconds
  * @property {Blob} blob in the format in which the browser records
+ * @property {Promise<Blob>} [whole] with the last part, which `blob` can lack
  * @property {boolean} [isInterrupted] the user has left it without sending it, so it stays as not sent
  */
 
@@ -207,22 +208,23 @@ export class Uploads {
    * @param {object} [fields] of its content
    * @param {SendOptions} [options]
    */
-  sendRecording(key, { duration, blob, isInterrupted }, fields = {}, options = {}) {
+  sendRecording(key, { duration, blob, whole, isInterrupted }, fields = {}, options = {}) {
     const item = this.chat.addPending(key, 'RC:VcMsg', { ...fields, content: '', duration }, options);
     if (!item) return;
 
-    const job = this.#recordingJob(item, blob);
+    const job = this.#recordingJob(item, whole ?? blob);
     this.#add(job, blob);
+    whole?.then((file) => this.#queue.setFile(job.id, file));
     if (!isInterrupted) return this.#begin(job, this.#queue.catchUp(key));
 
     job.stage = 'stopped';
     this.#goOn(job, { ...this.#entryOf(job), error: 'recording_interrupted' });
   }
 
-  /** @param {Item} item @param {Blob} blob @returns {Job} */
+  /** @param {Item} item @param {Blob | Promise<Blob>} blob @returns {Job} */
   #recordingJob(item, blob) {
     const run = async (/** @type {Transfer} */ { signal }) => {
-      const sound = await this.#helpers.encode(blob, sizeOf(item.content), signal);
+      const sound = await this.#helpers.encode(await blob, sizeOf(item.content), signal);
       return { ...item.content, content: sound };
     };
     return { ...newJob(item, 'queued'), file: { name: '', field: 'content', size: 0, isRecording: true }, run };

@@ -3,10 +3,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { wholeAlbum } from '../chat/albums.js';
-import { recall } from '../chat/batch.js';
 import { markAlbums } from '../model/albums.js';
 import { rowsOf } from '../model/rows.js';
-import { annsStore, FakeClient, message, settle, ui } from './support/client.js';
+import { annsStore, FakeClient, message, ui } from './support/client.js';
 
 const NOON = new Date(2026, 0, 5, 12).getTime();
 
@@ -70,20 +69,4 @@ test('an album is completed beyond both ends of the loaded history', async () =>
     album.map(({ time }) => time),
     [2, 3, 4, 5],
   );
-});
-
-test('a recall drops the uploads of an album, and follows a photo that is on its way', async () => {
-  const store = annsStore();
-  const done = [];
-  const uploads = { drop: ({ local }) => done.push(`drop ${local}`) };
-  const unconfirmed = { change: async ({ message: { id } }) => void done.push(`recall ${id}`) };
-  const pending = (local, over) => store.addPending(photo(2, { local, ...over }));
-  const items = [photo(1, { state: 'sent' }), pending('a'), pending('b', { upload: {} })];
-
-  recall({ ui, store, uploads, unconfirmed }, items);
-  assert.deepEqual(done, ['drop b', 'recall m001']);
-  store.notify();
-  store.setSent('1:bo', 'a', photo(2, { mine: true }));
-  await settle();
-  assert.deepEqual(done.slice(2), ['recall m002']);
 });

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SafeStorage } from '../base/storage.js';
+import { recall } from '../chat/batch.js';
 import { KIND } from '../model/conversation.js';
 import { messaging } from '../service/messaging.js';
 import { Connection } from '../service/connection.js';
@@ -44,6 +45,7 @@ async function chatIn(
 
   return {
     client,
+    chat,
     connection,
     uploads,
     unconfirmed,
@@ -183,6 +185,45 @@ test('equal texts to a chatroom are each sent once', async (t) => {
   await settle();
 
   assert.deepEqual((await chatIn(t, browser, { kind: KIND.room, history: stored })).sent(), ['ok']);
+});
+
+test('a recall stops the photos that are not sent, and the next chat recalls the one that may have arrived', async (t) => {
+  for (const kind of [KIND.private, KIND.room]) {
+    const browser = newBrowser();
+    const first = await chatIn(t, browser, { kind, answer: never });
+    const rejects = new Map();
+    first.client.answers.send = (sent) =>
+      sent.content.imageUri === 'sent'
+        ? message(1, { ...sent, mine: true, cid: 'sent' })
+        : new Promise((_, reject) => rejects.set(sent, reject));
+    first.client.withdraw = (sent) => {
+      const cid = sent.content.imageUri === 'unanswered' ? 'unanswered' : undefined;
+      rejects.get(sent)(Object.assign(error('withdrawn'), { cid }));
+    };
+    for (const name of ['sent', 'unanswered', 'waiting', 'uploading']) first.attach(name);
+    for (const n of [0, 1, 2]) await first.end(n);
+
+    recall(first, [...first.items()]);
+    await settle();
+    assert.equal(first.items().length, 1);
+    first.stop();
+    await settle();
+
+    const next = await chatIn(t, browser, { kind });
+    const recalled = next.client.requests('recall').map(([{ cid }]) => cid);
+    assert.deepEqual([recalled, next.items(), isEmpty(browser)], [['sent', 'unanswered'], [], true]);
+  }
+});
+
+test('the recall of a withdrawn message marks it if it has arrived, and is no failure otherwise', async (t) => {
+  const { client, store, unconfirmed, items } = await chatIn(t, newBrowser());
+  const withdrawn = (cid) => ({ change: 'recall', message: { kind: KIND.private, target: 'bo', id: '', cid } });
+  store.thread('1:bo').items.push(message(1, { mine: true, cid: 'arrived' }));
+  await unconfirmed.change(withdrawn('arrived'));
+  assert.equal(items()[0].recalled, true);
+
+  client.recall = () => Promise.reject(error('not_found'));
+  assert.equal(await unconfirmed.change(withdrawn('lost')), undefined);
 });
 
 test('the next chat repeats the changes that the node has not confirmed, in order', async (t) => {

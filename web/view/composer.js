@@ -37,7 +37,7 @@ import { askFiles } from './composer/send-files.js';
 
 /**
  * @typedef {object} ComposerActions
- * @property {(type: string, content: any, options?: SendOptions) => void} send
+ * @property {(key: string, type: string, content: any, options?: SendOptions) => void} send
  * @property {(key: string, files: import('../service/uploads.js').Attachment[], fields: object, options?: SendOptions) => void} attach `fields` are for the first file
  * @property {(key: string, recording: import('../service/uploads.js').Recording, fields: object, options?: SendOptions) => void} record
  * @property {(what: string) => void} typing
@@ -294,7 +294,7 @@ export class Composer {
       return;
     }
     if (this.#subject?.edits) this.actions.edit(this.#subject.edits, this.#typed(this.#subject), content);
-    else this.actions.send('referMsg' in content ? 'RC:ReferenceMsg' : 'RC:TxtMsg', content, this.#subject?.options);
+    else this.actions.send(this.#key, 'referMsg' in content ? 'RC:ReferenceMsg' : 'RC:TxtMsg', content, this.#subject?.options);
     this.#picker?.close();
     this.mentions.setText('');
     this.about(null);
@@ -327,12 +327,13 @@ export class Composer {
       this.actions.draft(key, start + kept, this.actions.mentions(key, draft));
     };
     this.#dialogs++;
-    const { files: chosen, caption, next } = await askFiles(this.ui, files, keep).finally(() => this.#dialogs--);
+    const { files: chosen, caption, texts, next } = await askFiles(this.ui, files, keep).finally(() => this.#dialogs--);
     if (chosen.length) keep(next);
     this.draftChanged(key, this.actions.draftOf(key));
     if (chosen.length) {
       const { fields, options } = this.#takeReply(key);
       this.actions.attach(key, chosen, { ...fields, ...(caption && { caption }) }, options);
+      for (const content of texts) this.actions.send(key, 'RC:TxtMsg', { content }, options);
     }
     this.#focus.resume();
   }
@@ -418,16 +419,17 @@ export class Composer {
     byId('record-send', HTMLButtonElement).focus();
   }
 
-  async #sendRecording() {
+  #sendRecording() {
     const { t, toast } = this.ui;
     const recorder = this.#recorder;
     if (!recorder) return;
-    const [key, finished] = [this.#key, recorder.finish()];
     this.#sentAt = performance.now();
-    this.#endRecording();
     try {
-      this.#queueRecording(key, await finished);
+      const recording = recorder.finish();
+      this.#endRecording();
+      this.#queueRecording(this.#key, recording);
     } catch (e) {
+      this.#endRecording();
       toast(t(`record.${code(e) === 'unknown' ? 'failed' : code(e)}`));
     }
   }

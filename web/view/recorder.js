@@ -3,7 +3,7 @@
  */
 
 import { toBase64 } from './sniff.js';
-import { AMR_RATE, samplesOf, toAmr } from './media/codec.js';
+import { samplesOf, toAmr } from './media/codec.js';
 
 /** @typedef {import('./ui.js').Ui} Ui */
 
@@ -11,6 +11,7 @@ import { AMR_RATE, samplesOf, toAmr } from './media/codec.js';
 const TYPES = ['audio/webm;codecs=opus', 'audio/ogg;codecs=opus', 'audio/mp4', 'audio/webm'];
 /** The longest voice message that phones record and show. */
 const MAX_SECONDS = 60;
+const MIN_SECONDS = 0.6;
 /** The recorder returns its data in parts of this duration, ms. */
 const SLICE = 200;
 
@@ -98,19 +99,17 @@ export class Recorder extends EventTarget {
   }
 
   /**
-   * Ends the recording. `cancel` has no effect afterwards.
+   * Ends the recording without waiting, so that no later message overtakes it. `cancel` has no effect afterwards.
    *
-   * @returns {Promise<import('../service/uploads.js').Recording>}
+   * @returns {import('../service/uploads.js').Recording}
    * @throws {RecordError} `short`: there is nothing to send
    */
-  async finish() {
-    if (!this.#recorder) throw new RecordError('failed');
+  finish() {
+    if (!this.#recorder || !this.#stopped) throw new RecordError('failed');
     this.#halt();
-    await this.#stopped;
-    if (this.#isShort) throw new RecordError('short');
-    const blob = new Blob(this.#parts);
-    const samples = await samplesIn(blob);
-    return { duration: wholeSeconds(samples.length / AMR_RATE), blob };
+    if (this.seconds < MIN_SECONDS) throw new RecordError('short');
+    const whole = this.#stopped.then(() => new Blob(this.#parts));
+    return { duration: wholeSeconds(this.seconds), blob: new Blob(this.#parts), whole };
   }
 
   /**
@@ -124,7 +123,7 @@ export class Recorder extends EventTarget {
   }
 
   get #isShort() {
-    return this.seconds < 0.6 || !this.#parts.length;
+    return this.seconds < MIN_SECONDS || !this.#parts.length;
   }
 
   cancel() {

@@ -296,7 +296,17 @@ export class Client extends Emitter {
       const value = /** @type {any} */ (message)[name];
       if (value !== undefined) frame[name] = value;
     }
-    return this.#driver.send(frame);
+    return this.#driver.send(frame, message);
+  }
+
+  /**
+   * Stops sending a message, which then rejects with `withdrawn`. If a server may have received it, the error has the
+   * `cid` for its recall. It has no effect on a message that has been answered.
+   *
+   * @param {object} message the argument of `send`, or an entry of `pending`
+   */
+  withdraw(message) {
+    this.#driver.withdraw(message);
   }
 
   /**

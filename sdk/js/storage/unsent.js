@@ -58,6 +58,19 @@ export class UnsentStore {
   }
 
   /**
+   * Like `load`, for one send. The result is empty if it is loaded already.
+   * @param {string} user
+   * @param {string} device
+   * @param {string} key
+   */
+  loadOne(user, device, key) {
+    this.#select(user, device);
+    const records = this.#earlier.filter((record) => record.key === key);
+    this.#earlier = this.#earlier.filter((record) => record.key !== key);
+    return this.adopt(records).sends;
+  }
+
+  /**
    * Turns stored records, also those of another device, into sends of this page.
    * @param {UnsentRecord[]} records
    * @returns {{sends: Send[], lost: any[]}}

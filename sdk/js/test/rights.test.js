@@ -48,6 +48,28 @@ for (const code of ['out_of_scope', 'policy_new_chats', 'slow_mode']) {
   });
 }
 
+test('a withdrawn message never leaves again, and has a cid only if a server may have it', () => {
+  const harness = connected();
+  const keys = ['refused', 'unanswered', 'kept'];
+  const [refused, unanswered, kept] = keys.flatMap((key) => transmitted(harness.send(key), 'send'));
+  harness.input('withdraw', { key: 'unanswered' });
+  harness.frames(
+    { t: 'err', r: refused.r, code: 'slow_mode', retry_after: 9000 },
+    { t: 'err', r: kept.r, code: 'out_of_order' },
+  );
+  harness.send('waiting');
+  for (const key of ['refused', 'waiting']) harness.input('withdraw', { key });
+
+  const errors = ['refused', 'unanswered', 'waiting'].map((key) => harness.settled(key).error);
+  assert.deepEqual(new Set(errors.map(({ code }) => code)), new Set(['withdrawn']));
+  assert.deepEqual(
+    errors.map(({ cid }) => cid),
+    [undefined, unanswered.id, undefined],
+  );
+  harness.lose();
+  assert.deepEqual(texts(transmitted(harness.reconnect(), 'send')), ['kept']);
+});
+
 test('a refusal has the reason of the back end, and never takes the text of the node for one', () => {
   const harness = connected();
   for (const [key, more] of Object.entries({ hook: { reason: 'Wait 8 seconds' }, node: {} })) {

@@ -273,6 +273,33 @@ test('a session that ends with keepUnsent leaves its messages, and the next page
   assert.deepEqual([delivered(), events(next, 'sent')], [['one', 'two'], []]);
 });
 
+test('a withdrawn message leaves the storage, also one of an earlier page before the first connection', async () => {
+  const storage = limitedStorage();
+  const first = start({ storage });
+  await first.connect('token-ann');
+  await goOffline(first);
+  const messages = ['one', 'two', 'three'].map((words) => text(words));
+  const results = messages.map((message) => first.send(message).catch(({ code }) => code));
+  first.withdraw(messages[0]);
+  assert.equal(await results[0], 'withdrawn');
+  await first.disconnect({ keepUnsent: true });
+
+  const reloaded = afterReload(storage);
+  const second = start({ storage: reloaded });
+  second.connect('token-ann').catch(() => {});
+  const [two, three] = await second.pending();
+  three.result.catch(() => {});
+  second.withdraw(two);
+  await assert.rejects(two.result, { code: 'withdrawn' });
+  await second.disconnect({ keepUnsent: true });
+
+  server.fault = () => false;
+  const third = start({ storage: afterReload(reloaded) });
+  await third.connect('token-ann');
+  await third.send(text('four'));
+  assert.deepEqual(delivered(), ['three', 'four']);
+});
+
 test('users of two apps who have the same id have their own state, and the first app keeps the keys of earlier versions', () => {
   const tokenOf = (app) =>
     Buffer.concat([

@@ -23,8 +23,8 @@ const LOAD_PAUSE = 1000;
  * @param {Ui} ui
  * @param {File[]} files
  * @param {(text: string) => void} keep gets all that the user has typed in the dialog, after each change
- * @returns {Promise<{files: Attachment[], caption: string, next: string}>} what the user wants to send. `next`: the text
- *   that was typed after an early Enter, for the message field
+ * @returns {Promise<{files: Attachment[], caption: string, texts: string[], next: string}>} what the user wants to send.
+ *   `texts`: the messages that were entered after an early Enter. `next`: the unfinished one, for the message field
  */
 export function askFiles(ui, files, keep) {
   const { t } = ui;
@@ -50,6 +50,8 @@ export function askFiles(ui, files, keep) {
     next.hidden = false;
     next.focus();
   };
+  /** The messages that follow the files. @type {string[]} */
+  const texts = [];
   // Enter ends the caption, even if the dialog has to stay open.
   const next = h('textarea', {
     class: 'caption',
@@ -57,6 +59,16 @@ export function askFiles(ui, files, keep) {
     hidden: true,
     'aria-label': t('compose.hint'),
     placeholder: t('compose.hint'),
+    onkeydown(/** @type {KeyboardEvent} */ e) {
+      if (e.key !== 'Enter' || e.shiftKey || e.altKey || isComposing(e)) return;
+      e.preventDefault();
+      const text = next.value.trim();
+      if (!text) return;
+
+      texts.push(text);
+      next.before(h('p', { class: 'caption', dir: 'auto' }, text));
+      next.value = '';
+    },
   });
   const caption = h('input', {
     type: 'text',
@@ -81,7 +93,7 @@ export function askFiles(ui, files, keep) {
 
   const cancel = h('button', { type: 'button', class: 'button', onclick: () => el.close() }, t('cancel'));
   const buttons = h('div', { class: 'dialog-actions' }, cancel, send);
-  const oninput = () => keep([caption.value, next.value].filter(Boolean).join('\n'));
+  const oninput = () => keep([caption.value, ...texts, next.value].filter(Boolean).join('\n'));
   const form = h('form', { onsubmit: submit, oninput }, list, originals, status, caption, next, buttons);
   const el = dialog(ui, 'photo-dialog', t(titleKey(files)), form);
 
@@ -154,7 +166,7 @@ export function askFiles(ui, files, keep) {
     update();
     // An early Enter sends the files now, unless there is an error or a warning that the user could not see yet.
     if (hasSubmitted && !send.disabled && chosen.size === files.length && !hasPlace()) el.close('send');
-    else if (hasSubmitted && !next.value) {
+    else if (hasSubmitted && !texts.length && !next.value) {
       next.hidden = true;
       caption.focus();
     }
@@ -166,6 +178,7 @@ export function askFiles(ui, files, keep) {
       resolve({
         files: el.returnValue === 'send' ? prepared.filter((attachment) => chosen.has(attachment)).map(asChosen) : [],
         caption: caption.value.trim(),
+        texts,
         next: next.value.trimStart(),
       });
     }),
