@@ -32,9 +32,10 @@ const IMPORT = `import { ${Object.keys(globals).join(', ')}, realm as globalThis
 const SHARED = ['.', 'api', 'push', 'storage'].map((name) => resolve(ROOT, name));
 
 /** Properties that get short names. Only the SDK uses them, and they are neither stored nor sent. */
-const INTERNAL_PROPERTIES = `addMessage awaitedUser bytesInFlight catchingUp connectionLost endLeftovers explainsReplaced
-  hasNewId hasSentHello helloAt isChained isOutdated isUntried mayBeStored nextDelay outbox pendingInput takeRequests
-  unsentRecords wasRefused`;
+const INTERNAL_PROPERTIES = `addDevice addMessage awaitedUser bytesInFlight catchingUp connectionLost emitClickInAddress
+  endLeftovers explainsReplaced failingSince hasMessage hasNewId hasSentHello helloAt isChained isOutdated isUntried
+  mayBeStored measureAt nextDelay outbox pendingInput receivedIds setCursor setNodes setReceivedIds setUnsent takeByKeys
+  takeRequests transportName unsentRecords wasRefused welcomed`;
 
 /** @type {import('esbuild').Plugin} */
 const importGlobals = {
