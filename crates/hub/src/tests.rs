@@ -201,10 +201,14 @@ impl Port for Device {
 async fn a_private_message_does_not_wait_for_all_members_of_a_large_group() {
     const MEMBERS: usize = 4_000;
     let (hub, devices) = (hub(|_| Ok(())).await, Arc::new(Devices::default()));
-    let (bo, member) = (UserKey::new("app", "bo").unwrap(), UserKey::new("app", "member").unwrap());
-    let joins = Request::Member { kind: Kind::Group, group: "group".into(), joined: true };
-    assert_eq!(hub.call(member.clone(), joins).await, Ok(Answer::Done));
-    for (number, user) in std::iter::repeat_n(&member, MEMBERS).chain([&bo]).enumerate() {
+    let bo = UserKey::new("app", "bo").unwrap();
+    // Each new device is compared with the others of its user, so the devices belong to several users.
+    let members: Vec<_> = (0..40).map(|n| UserKey::new("app", &format!("member{n}")).unwrap()).collect();
+    for member in &members {
+        let joins = Request::Member { kind: Kind::Group, group: "group".into(), joined: true };
+        assert_eq!(hub.call(member.clone(), joins).await, Ok(Answer::Done));
+    }
+    for (number, user) in members.iter().cycle().take(MEMBERS).chain([&bo]).enumerate() {
         let open = Open {
             rights: Arc::default(),
             amendments: false,
@@ -224,7 +228,7 @@ async fn a_private_message_does_not_wait_for_all_members_of_a_large_group() {
         hub.open(open, Arc::new(device)).await.unwrap();
     }
     until("all devices are live", async || devices.live.load(Ordering::Acquire) > MEMBERS).await;
-    for (kind, to) in [(Kind::Group, "group"), (Kind::Private, "bo"), (Kind::Private, "member")] {
+    for (kind, to) in [(Kind::Group, "group"), (Kind::Private, "bo"), (Kind::Private, "member0")] {
         let message = Outgoing {
             cid: hub.new_id(),
             kind,
