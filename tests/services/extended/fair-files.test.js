@@ -54,7 +54,8 @@ describe('fair shares', () => {
   });
 
   test('all sessions of a user share a part of the way to a slow node', async (t) => {
-    const [east, west] = await startCluster(t, ['east', 'west']);
+    // East answers a user's first request at once, and the further ones slowly. A stopped node would lose its link.
+    const [east, west] = await startCluster(t, ['east', 'west'], { 'limits.bytes_per_second': 30_000 });
     const post = (url, frame) => fetch(url, { method: 'POST', body: JSON.stringify(frame) });
     const begin = async (name) => {
       const hello = { t: 'hello', v: 1, device: 'web', token: await east.token(name) };
@@ -63,15 +64,11 @@ describe('fair shares', () => {
     const send = async (url) => (await post(url, { t: 'ping', padding: 'x'.repeat(200_000) })).status;
     const ann = await begin('ann');
     const eve = [];
-    while (eve.length < 8) eve.push(await begin('eve'));
+    while (eve.length < 16) eve.push(await begin('eve'));
 
-    east.process.kill('SIGSTOP');
-    const flood = eve.map(send);
-    const first = await Promise.race(flood);
-    const other = send(ann);
-    east.process.kill('SIGCONT');
-    assert.deepEqual([first, await other], [503, 200]);
-    await Promise.all(flood);
+    const flood = Promise.all(eve.map(send));
+    assert.equal(await send(ann), 200);
+    assert.ok((await flood).includes(503));
   });
 
   test('a user has only some of the requests to a slow bucket', async (t) => {
