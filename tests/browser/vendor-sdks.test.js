@@ -35,7 +35,7 @@ const say = (app, kind, target, content, options) => app.call('send', kind, targ
 const contents = ({ list }) => list.map(({ content }) => content.content);
 const pick = (object, ...keys) => keys.map((key) => object[key]);
 
-/** extended/vendor-sdks.test.js runs the older versions. */
+/** long/vendor-sdks.test.js runs the older versions. */
 const versions = import.meta.url.endsWith('?older') ? OLDER : [NEWEST];
 
 for (const [number, sdk] of versions.filter((one) => SDKS.includes(one)).entries()) {

@@ -1,4 +1,4 @@
-/** The webhook `unread`. extended/webhooks-cluster.test.js has it in a cluster. */
+/** The webhook `unread`. long/webhooks-cluster.test.js has it in a cluster. */
 
 import assert from 'node:assert/strict';
 import { Webhook } from 'standardwebhooks';

@@ -1,3 +1,3 @@
 import { inFirefox } from '../support/in-firefox.js';
 
-await inFirefox('chat-messages.test.js', 'extended/chat-messages.test.js');
+await inFirefox('chat-messages.test.js', 'long/chat-messages.test.js');

@@ -1,3 +1,3 @@
 import { inFirefox } from '../support/in-firefox.js';
 
-await inFirefox('chat-text.test.js', 'extended/chat-text.test.js');
+await inFirefox('chat-text.test.js', 'long/chat-text.test.js');

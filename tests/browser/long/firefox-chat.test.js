@@ -1,3 +1,3 @@
 import { inFirefox } from '../support/in-firefox.js';
 
-await inFirefox('extended/chat.test.js', 'chat-place.test.js');
+await inFirefox('long/chat.test.js', 'chat-place.test.js');

@@ -1,3 +1,3 @@
 import { inFirefox } from '../support/in-firefox.js';
 
-await inFirefox('console.test.js', 'extended/console.test.js');
+await inFirefox('console.test.js', 'long/console.test.js');

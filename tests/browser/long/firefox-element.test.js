@@ -1,3 +1,3 @@
 import { inFirefox } from '../support/in-firefox.js';
 
-await inFirefox('extended/element.test.js');
+await inFirefox('long/element.test.js');

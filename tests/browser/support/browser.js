@@ -34,8 +34,8 @@ const AS_IN_PLAYWRIGHT = [
 const IN_SHELL = [
   'chat', 'chat-files', 'chat-messages', 'chat-search', 'chat-text', 'chat-writing', 'console', 'contacts', 'element', 'element-builtin', 'element-site',
   'groups', 'hosted-groups', 'public', 'public-everyday', 'uploads',
-  'extended/chat-content', 'extended/chat-messages', 'extended/chat-search', 'extended/chat-text', 'extended/console', 'extended/contacts',
-  'extended/element', 'extended/groups', 'extended/host-pages', 'extended/hosted-groups',
+  'long/chat-content', 'long/chat-messages', 'long/chat-search', 'long/chat-text', 'long/console', 'long/contacts',
+  'long/element', 'long/groups', 'extended/host-pages', 'long/hosted-groups',
 ];
 const usesShell = shellPath && IN_SHELL.some((name) => process.argv[1]?.endsWith(`/browser/${name}.test.js`));
 
