@@ -57,14 +57,14 @@ describe('fair shares', () => {
     // East answers a user's first request at once, and the further ones slowly. A stopped node would lose its link.
     const [east, west] = await startCluster(t, ['east', 'west'], { 'limits.bytes_per_second': 30_000 });
     const post = (url, frame) => fetch(url, { method: 'POST', body: JSON.stringify(frame) });
-    const begin = async (name) => {
-      const hello = { t: 'hello', v: 1, device: 'web', token: await east.token(name) };
+    const begin = async (name, device) => {
+      const hello = { t: 'hello', v: 1, device, token: await east.token(name) };
       return `${west.url}/v1/poll/${(await (await post(`${east.url}/v1/poll`, hello)).json()).sid}`;
     };
     const send = async (url) => (await post(url, { t: 'ping', padding: 'x'.repeat(200_000) })).status;
-    const ann = await begin('ann');
+    const ann = await begin('ann', 'web');
     const eve = [];
-    while (eve.length < 16) eve.push(await begin('eve'));
+    while (eve.length < 16) eve.push(await begin('eve', `web${eve.length}`));
 
     const flood = Promise.all(eve.map(send));
     assert.equal(await send(ann), 200);
