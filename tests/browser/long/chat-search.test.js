@@ -37,7 +37,7 @@ describe('the search of the chat page', () => {
     const sent = await Promise.all(lines.map((line) => bo.send(text(line, 'ann'))));
     const ann = await Person.login('Ann');
     const loaded = () =>
-      ann.page.evaluate("performance.getEntriesByType('resource').some(({ name }) => name.includes('chat/search.js'))");
+      ann.page.evaluate("performance.getEntriesByType('resource').some(({ name }) => name.endsWith('/search.js'))");
     assert.equal(await loaded(), false);
     await ann.page.getByRole('searchbox').fill('cafe');
     await shows(ann, '#list', '…talking: the <b>Café</b> at the harbour?');
