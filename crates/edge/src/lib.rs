@@ -224,7 +224,7 @@ impl Edge {
             if !new.accepts(session.client.user.app(), &session.login.secret) {
                 session.end(End::Code(Code::BadToken), "the app has a new secret or was disabled");
             } else if !session.has_policy_of(&new) {
-                session.end(End::Code(Code::Busy), "the policy of the app has changed; connect again");
+                session.reconnect("the policy of the app has changed; connect again");
             }
         }
     }

@@ -25,7 +25,7 @@ pub struct Refusal {
     pub at: Timestamp,
     /// Their number.
     pub count: u64,
-    /// `CODE: sentence` or `server API: CODE: sentence`. It contains no content of a message.
+    /// `CODE: sentence` or `server API: CODE: sentence`. Of a message, it has at most the sensitive word.
     /// Nodes of all releases exchange this struct, so the code cannot be a field of its own.
     pub reason: String,
 }

@@ -1,6 +1,7 @@
 //! Sensitive words.
 
 use hongyan_core::model::Content;
+use std::sync::Arc;
 
 /// Applies the sensitive words of apps.
 pub trait WordFilter: Send + Sync {
@@ -21,6 +22,17 @@ pub enum Verdict<T = Content> {
     Pass,
     /// Words were replaced. This is the result.
     Replaced(T),
-    /// A word blocks the message.
-    Blocked,
+    /// The message is refused.
+    Blocked(Cause),
+}
+
+/// Why a text is blocked. Operators can look it up. It reveals a part of the text, so it is never logged.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Cause {
+    /// It contains this word, as the app's list has it.
+    Word(Arc<str>),
+    /// Replacements make it too large.
+    TooLarge,
+    /// It is not UTF-8.
+    Unreadable,
 }

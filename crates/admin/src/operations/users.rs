@@ -112,13 +112,16 @@ impl Call {
             return presence;
         }
         for refusal in &mut presence.refusals {
-            // The role `read` sees no contents. If a back end has refused a client's message, its reason can
-            // quote that message.
-            if refusal.code.as_deref() == Some("not_allowed") && !refusal.is_of_server_api {
-                refusal.reason =
-                    "not_allowed: a rule or the back end has refused it. This role does not see the details"
-                        .into();
-            }
+            // The role `read` sees no contents. The reason of a back end can quote a client's message, and a
+            // sensitive word is a part of it.
+            let summary = match refusal.code.as_deref() {
+                Some("not_allowed") if !refusal.is_of_server_api => {
+                    "not_allowed: a rule or the back end has refused it"
+                }
+                Some("sensitive_word") => "sensitive_word: the text is not allowed",
+                _ => continue,
+            };
+            refusal.reason = format!("{summary}. This role does not see the details");
         }
         presence
     }

@@ -23,13 +23,23 @@ pub struct ClientError {
     /// nodes.
     #[serde(skip)]
     pub is_of_app: bool,
+    /// What operators read instead of `message`. Neither the client nor the log gets it.
+    #[serde(skip)]
+    pub for_operators: Option<Box<str>>,
 }
 
 impl ClientError {
     /// An error.
     #[must_use]
     pub fn new(code: Code, message: impl Into<String>) -> Self {
-        Self { code, message: message.into(), retry_after: None, time: None, is_of_app: false }
+        Self {
+            code,
+            message: message.into(),
+            retry_after: None,
+            time: None,
+            is_of_app: false,
+            for_operators: None,
+        }
     }
 
     /// A field is invalid. `why` continues the sentence that begins with its name.

@@ -13,7 +13,7 @@ use crate::{
     session::Session,
 };
 use hongyan_core::model::{Content, Conversation};
-use hongyan_interfaces::words::Verdict;
+use hongyan_interfaces::words::{Cause, Verdict};
 use std::sync::Arc;
 
 /// A text in a request.
@@ -176,8 +176,17 @@ fn apply<T: Into<U>, U>(verdict: Verdict<T>, checked: &mut U) -> Result<bool, Cl
             *checked = new.into();
             Ok(true)
         }
-        Verdict::Blocked => {
-            Err(ClientError::new(Code::Sensitive, "the message contains a word that is not allowed"))
-        }
+        Verdict::Blocked(cause) => Err(refusal(&cause)),
     }
+}
+
+/// The error for a blocked text. Only operators learn the word, so that users cannot probe the list.
+fn refusal(cause: &Cause) -> ClientError {
+    let for_operators = match cause {
+        Cause::Word(word) => format!("the text contains the word “{word}”"),
+        Cause::TooLarge => "the replacements of sensitive words make the text too large".into(),
+        Cause::Unreadable => "the text is not UTF-8".into(),
+    };
+    let error = ClientError::new(Code::Sensitive, "the message contains a word that is not allowed");
+    ClientError { for_operators: Some(for_operators.into()), ..error }
 }

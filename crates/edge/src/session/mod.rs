@@ -387,17 +387,29 @@ impl Session {
         self.state.lock().first_requests.take()
     }
 
-    /// Ends the session and tells the client why.
+    /// Ends the session and tells the client why. Operators see an error among the user's refusals.
     pub fn end(&self, end: End, message: &str) {
+        if let End::Code(code) = end
+            && self.ended().is_none()
+        {
+            self.remember(&ClientError::new(code, message));
+        }
+        self.close(end, message);
+    }
+
+    /// Ends the session so that its client connects again. That is no refusal.
+    pub(crate) fn reconnect(&self, message: &str) {
+        self.close(End::Code(Code::Busy), message);
+    }
+
+    fn close(&self, end: End, message: &str) {
         let mut state = self.state.lock();
         if state.end.is_some() {
             return;
         }
 
         if let End::Code(code) = end {
-            let error = ClientError::new(code, message);
-            self.remember(&error);
-            self.push(&mut state, &ServerFrame::Kick(&error));
+            self.push(&mut state, &ServerFrame::Kick(&ClientError::new(code, message)));
         }
 
         state.end = Some(end);

@@ -178,6 +178,7 @@ impl Session {
     pub(crate) fn remember(&self, error: &ClientError) {
         // The error of the JSON parser can quote the frame, so its text is not recorded.
         let message = if error.code == Code::BadFrame { "a frame is invalid" } else { &error.message };
+        let message = error.for_operators.as_deref().unwrap_or(message);
         self.edge.refusals.add_request(&self.client.user, self.hub.now(), error.code, message);
     }
 

@@ -9,14 +9,11 @@
 //! that contains it, `inner` is the member one level below, and `name` is the last name before it. A *notice*
 //! is a message that reports an event, with the details in `data`.
 
-use super::Verdict;
+use super::{Cause, Verdict};
 use hongyan_core::model::{ClassTexts, Content};
 use hongyan_support::json_strings::{self, Found};
 use serde::de::IgnoredAny;
 use std::{cell::LazyCell, convert::Infallible};
-
-/// A word blocks the message.
-struct Blocked;
 
 /// The notice whose `data` is only a text. In the others, it can be JSON of the application.
 const PLAIN_NOTICE: &str = "RC:InfoNtf";
@@ -85,11 +82,12 @@ pub(super) fn check(
     max: usize,
     check_text: impl Fn(&str) -> Verdict<String>,
 ) -> Verdict {
-    let Ok(json) = std::str::from_utf8(content.json()) else { return Verdict::Blocked };
+    let Ok(json) = std::str::from_utf8(content.json()) else { return Verdict::Blocked(Cause::Unreadable) };
     match rewrite(json, class, &check_text) {
         Ok(None) => Verdict::Pass,
         Ok(Some(json)) if json.len() <= max => Verdict::Replaced(Content::trusted(json.into())),
-        Ok(Some(_)) | Err(Blocked) => Verdict::Blocked,
+        Ok(Some(_)) => Verdict::Blocked(Cause::TooLarge),
+        Err(cause) => Verdict::Blocked(cause),
     }
 }
 
@@ -97,11 +95,11 @@ fn is_json_object(text: &str) -> bool {
     text.trim_start().starts_with('{') && serde_json::from_str::<IgnoredAny>(text).is_ok()
 }
 
-fn replacement(verdict: Verdict<String>) -> Result<Option<String>, Blocked> {
+fn replacement(verdict: Verdict<String>) -> Result<Option<String>, Cause> {
     match verdict {
         Verdict::Pass => Ok(None),
         Verdict::Replaced(text) => Ok(Some(text)),
-        Verdict::Blocked => Err(Blocked),
+        Verdict::Blocked(cause) => Err(cause),
     }
 }
 
@@ -110,7 +108,7 @@ fn rewrite(
     json: &str,
     class: &str,
     check_text: &dyn Fn(&str) -> Verdict<String>,
-) -> Result<Option<String>, Blocked> {
+) -> Result<Option<String>, Cause> {
     let is_object = json.trim_start().starts_with('{');
     let quoted = LazyCell::new(|| quoted_class(json));
     json_strings::rewrite(json, |value| {
@@ -146,7 +144,7 @@ fn rewrite_data(
     data: &str,
     class: &str,
     check_text: &dyn Fn(&str) -> Verdict<String>,
-) -> Result<Option<String>, Blocked> {
+) -> Result<Option<String>, Cause> {
     json_strings::rewrite(data, |value| {
         let is_structure = value.is_name || (value.is_number && !is_displayed_data(value));
         if is_structure && class != PLAIN_NOTICE {
@@ -169,7 +167,7 @@ mod tests {
         match check(class, &Content::trusted(content.to_string().into()), 10_000, replace) {
             Verdict::Pass => content.clone(),
             Verdict::Replaced(content) => serde_json::from_slice(content.json()).unwrap(),
-            Verdict::Blocked => panic!("{content} is blocked"),
+            Verdict::Blocked(_) => panic!("{content} is blocked"),
         }
     }
 

@@ -23,7 +23,7 @@ use hongyan_core::{
     text::normalise,
 };
 use hongyan_hub::{ActionError, Changed, Hub};
-use hongyan_interfaces::words::{Verdict, WordFilter};
+use hongyan_interfaces::words::{Cause, Verdict, WordFilter};
 use list::{Index, List};
 use parking_lot::RwLock;
 use std::{

@@ -7,7 +7,7 @@
 //! characters.
 
 use super::{
-    Verdict,
+    Cause, Verdict,
     finder::Finder,
     matching::{Joined, Links, Pattern},
 };
@@ -185,7 +185,9 @@ impl List {
             let Some(end) = characters.number_at(range.end) else { continue };
 
             for (_, word) in self.with_stem(stem).filter(|(pattern, _)| pattern.fits(&normal, &range)) {
-                let Some(replacement) = word.replacement.as_deref() else { return Verdict::Blocked };
+                let Some(replacement) = word.replacement.as_deref() else {
+                    return Verdict::Blocked(Cause::Word(word.word.clone()));
+                };
                 if !links.overlap(&characters.bytes(first..end)) {
                     longest[first] = longest[first].max(Some(Replacement { end, text: replacement }));
                 }
@@ -252,7 +254,7 @@ fn replace(
         out.extend([&text[copied..word.start], replacement.text]);
         copied = word.end;
         if out.len() > max {
-            return Verdict::Blocked;
+            return Verdict::Blocked(Cause::TooLarge);
         }
     }
 

@@ -18,6 +18,10 @@ fn list(words: &[&str]) -> List {
     list
 }
 
+fn blocked(word: &str) -> Verdict<String> {
+    Verdict::Blocked(Cause::Word(word.into()))
+}
+
 fn replaced(text: &str) -> Verdict<String> {
     Verdict::Replaced(text.into())
 }
@@ -34,7 +38,7 @@ fn of_overlapping_words_the_first_and_then_the_longest_is_replaced() {
 
 #[test]
 fn a_blocking_word_counts_even_within_one_that_is_replaced() {
-    assert_eq!(list(&["abc=1", "*b*"]).check("abc", 100), Verdict::Blocked);
+    assert_eq!(list(&["abc=1", "*b*"]).check("abc", 100), blocked("*b*"));
 }
 
 #[test]
@@ -46,14 +50,14 @@ fn a_word_consists_of_whole_characters() {
 fn replacements_that_exceed_the_limit_block() {
     let list = list(&["*a*=12345"]);
     assert_eq!(list.check("aa", 10), replaced("1234512345"));
-    assert_eq!(list.check("aaa", 10), Verdict::Blocked);
+    assert_eq!(list.check("aaa", 10), Verdict::Blocked(Cause::TooLarge));
 }
 
 #[test]
 fn words_of_every_length_are_found_at_the_end_of_a_text() {
     for length in 1..10 {
         let word = &"abcdefghi"[..length];
-        assert_eq!(list(&[word]).check(&format!("雁{word}"), 100), Verdict::Blocked, "{word}");
+        assert_eq!(list(&[word]).check(&format!("雁{word}"), 100), blocked(word), "{word}");
     }
 }
 
@@ -63,7 +67,7 @@ fn changes_have_their_effect_before_and_after_the_indexes_are_merged() {
     apply(&mut list, (0..=MAX_RECENT).map(|number| change(&format!("<{number}>"))).collect());
     assert!(!list.has_recent());
     apply(&mut list, vec![change("new"), ("<1>".into(), None)]);
-    let expected = [Verdict::Blocked, Verdict::Pass, Verdict::Blocked];
+    let expected = [blocked("<0>"), Verdict::Pass, blocked("new")];
     assert_eq!(["<0>", "<1>", "new"].map(|text| list.check(text, 100)), expected);
 
     let merged = list.plan_merge().map(Index::new);
@@ -122,11 +126,11 @@ fn a_star_allows_more_letters_at_its_end() {
 #[test]
 fn words_that_differ_in_their_stars_are_separate() {
     let mut list = list(&["ass", "*ass*=#"]);
-    assert_eq!(list.check("ass", 100), Verdict::Blocked);
+    assert_eq!(list.check("ass", 100), blocked("ass"));
     assert_eq!(list.check("class", 100), replaced("cl#"));
 
     apply(&mut list, vec![("*ass*".into(), None)]);
-    assert_eq!(list.check("ass", 100), Verdict::Blocked);
+    assert_eq!(list.check("ass", 100), blocked("ass"));
     assert_eq!(list.check("class", 100), Verdict::Pass);
 }
 
@@ -147,7 +151,7 @@ fn separators_do_not_hide_a_chinese_word() {
             ("加了微信", "加了微信"),
         ],
     );
-    assert_eq!(list(&["加微信"]).check("加*微*信", 100), Verdict::Blocked);
+    assert_eq!(list(&["加微信"]).check("加*微*信", 100), blocked("加微信"));
 }
 
 #[test]
@@ -161,5 +165,5 @@ fn words_change_no_link_but_block_it() {
             ("http://微信", "http://#"),
         ],
     );
-    assert_eq!(list(&["casino.com"]).check("https://casino.com/", 100), Verdict::Blocked);
+    assert_eq!(list(&["casino.com"]).check("https://casino.com/", 100), blocked("casino.com"));
 }
