@@ -20,7 +20,7 @@ mod rules;
 mod tests;
 
 pub(crate) use invitations::Invitations;
-pub use rules::{Call, Change, Decision, Party};
+pub use rules::{Call, Change, Decision, Party, is_end, talk_time};
 
 use crate::{
     model::{Content, Conversation, DeviceId, MessageId, UserKey},

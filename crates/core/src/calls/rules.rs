@@ -14,7 +14,7 @@
 
 use super::{RING, Reason, Refusal, Step};
 use crate::{
-    log::{Amended, Keys},
+    log::{Amend, Amended, Item, ItemId, Keys},
     model::{CallMark, Content, DeviceId, Timestamp},
     refused::Refused,
     time::HOUR,
@@ -102,6 +102,30 @@ impl Change {
             Self::Ended(reason) => vec![key(END, reason.word()), key("ended", &time)],
         }
     }
+}
+
+/// Whether an item is the amendment with which a node has set this key in the record of a call.
+fn sets(item: &Item, key: &str) -> bool {
+    let Some(amendment) = item.amendment().filter(|amendment| amendment.locks) else { return false };
+    matches!(&amendment.change, Amend::Expansion(keys) if keys.iter().any(|(name, _)| **name == *key))
+}
+
+/// Whether an item ends a call.
+#[must_use]
+pub fn is_end(item: &Item) -> bool {
+    sets(item, END)
+}
+
+/// The time from the selection of an answer to the item `end`, given all amendments of a call's record.
+///
+/// `None` if no answer was selected. Both devices can end a call at once, so it is also `None` unless `end`
+/// is the first end.
+#[must_use]
+pub fn talk_time(amendments: &[Arc<Item>], end: ItemId) -> Option<Duration> {
+    let first = |key| amendments.iter().filter(|item| sets(item, key)).map(|item| (item.at(), item.id)).min();
+    let (began, _) = first(SELECTED)?;
+    let (ended, first_end) = first(END)?;
+    (first_end == end).then(|| ended.since(began))
 }
 
 fn answer_key(device: &str) -> String {

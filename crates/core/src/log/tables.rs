@@ -168,6 +168,9 @@ tables! {
     /// [Reports](crate::reports) and the copies of their messages. The owner is the app. Values name their
     /// authors, so an erasure covers them.
     REPORTS = 180, Data::ErasedByFeature;
+    /// What a node has counted of an app's usage on one day. The owner is the app, and the name begins with
+    /// the day.
+    USAGE = 195, Data::Shared;
 }
 
 impl Table {
