@@ -51,7 +51,7 @@ fn special_failure(name: &str, node: &str, why: &str) -> Option<Problem> {
 fn consequence(name: &str) -> &'static str {
     match name {
         "purge" => ". Erased and recalled texts stay on its disk",
-        "retention" | "file_expiry" | "audit_expiry" | "report_expiry" | "logout_expiry" => {
+        "retention" | "file_expiry" | "audit_expiry" | "report_expiry" | "logout_expiry" | "key_expiry" => {
             ". Expired data stays on its disk"
         }
         "search_index" => ". Searches can miss messages",

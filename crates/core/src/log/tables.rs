@@ -168,6 +168,9 @@ tables! {
     /// [Reports](crate::reports) and the copies of their messages. The owner is the app. Values name their
     /// authors, so an erasure covers them.
     REPORTS = 180, Data::ErasedByFeature;
+    /// The keys with which back ends have sent messages. The owner is the cluster. The name is the day and a
+    /// hash, and the value has only an id and a hash.
+    MESSAGE_KEYS = 190, Data::Shared;
     /// What a node has counted of an app's usage on one day. The owner is the app, and the name begins with
     /// the day.
     USAGE = 195, Data::Shared;

@@ -210,11 +210,11 @@ fn delete_predecessors(
 }
 
 /// Whether nodes forget that a fact with this key was removed. Removals are normally kept for good. But the
-/// keys of chatroom attributes are texts that users have written, and the removals of sign-outs would pile
-/// up.
+/// keys of chatroom attributes are texts that users have written, and the removals of sign-outs and of the
+/// keys of messages would pile up.
 #[must_use]
 pub const fn is_forgettable(key: &FactKey) -> bool {
-    matches!(key, FactKey::Attribute(..) | FactKey::Record(Table::SIGN_OUTS, ..))
+    matches!(key, FactKey::Attribute(..) | FactKey::Record(Table::SIGN_OUTS | Table::MESSAGE_KEYS, ..))
 }
 
 /// Whether an item removes a [forgettable](is_forgettable) fact. Several nodes can write the same removal.
@@ -230,8 +230,9 @@ fn is_forgettable_removal(item: &Item) -> bool {
 pub fn forget_removals(store: &dyn Store, everywhere: &Vector, limit: usize) -> Result<()> {
     // Facts are sorted by key. Each of these keys lies just before one range of forgettable facts.
     let attributes = FactKey::Attribute(GroupKey::new(Kind::Chatroom, UserKey::before_all("")), "".into());
-    let sign_outs = FactKey::Record(Table::SIGN_OUTS, UserKey::of_cluster(), "".into());
-    [attributes, sign_outs].into_iter().try_for_each(|first| forget_range(store, first, everywhere, limit))
+    let records = |table| FactKey::Record(table, UserKey::of_cluster(), "".into());
+    let ranges = [attributes, records(Table::SIGN_OUTS), records(Table::MESSAGE_KEYS)];
+    ranges.into_iter().try_for_each(|first| forget_range(store, first, everywhere, limit))
 }
 
 /// Deletes the removals among the forgettable facts that directly follow the key `after`.
