@@ -83,7 +83,7 @@ impl Services {
         let sign_in = SignIn::new(config, hub, apps, &calls);
         let words = Words::new(hub, config.api.max_words, config.limits.content);
 
-        let api = hongyan_api::Services::new(config, hub, apps, files.clone());
+        let api = hongyan_api::Services::new(config, hub, apps, &calls, files.clone());
         hongyan_hub::recalls::answer(hub, &calls);
 
         let importer = Importer::new(config, hub, apps, files.clone());

@@ -115,7 +115,18 @@ impl Running {
         // The clients get only a part of the time, so that some is left for the events and the data.
         self.move_clients(time * 3 / 4).await;
         self.finish_events(deadline).await;
+
+        // After a requested drain, the operator may delete the data, so the usage is handed over with it. Any
+        // other stop does not wait for that: the last node of a cluster has nobody to hand it to.
+        let usage = &self.services.api.usage;
+        let is_requested = lifecycle.is_requested();
+        if is_requested {
+            usage.finish().await;
+        }
         let are_copies_complete = self.hand_over_data(deadline).await;
+        if !is_requested {
+            usage.finish().await;
+        }
         self.report_drain(are_copies_complete).await;
     }
 

@@ -9,7 +9,7 @@ use hongyan_core::{
     model::{Conversation, Kind, UserKey},
     read,
 };
-use hongyan_hub::{Hub, apps::SharedApps, supervisor::Supervisor};
+use hongyan_hub::{Hub, apps::SharedApps, peer_calls::PeerCalls, supervisor::Supervisor, usage::Usage};
 use hongyan_interfaces::files::FileStore;
 use std::{collections::BTreeSet, ops::Deref, sync::Arc};
 
@@ -21,6 +21,8 @@ pub struct Services {
     pub erasure: Arc<Erasure>,
     /// Hourly logs of messages.
     pub message_logs: Arc<MessageLogs>,
+    /// What each app has used, by day.
+    pub usage: Arc<Usage>,
     pub(crate) files: Arc<dyn FileStore>,
     /// The users of each app in the order of their registration, for lists.
     pub(crate) registrations: Arc<Registrations>,
@@ -29,11 +31,18 @@ pub struct Services {
 impl Services {
     /// Nothing runs until [`Self::tasks`].
     #[must_use]
-    pub fn new(config: &Config, hub: &Hub, apps: &SharedApps, files: Arc<dyn FileStore>) -> Arc<Self> {
+    pub fn new(
+        config: &Config,
+        hub: &Hub,
+        apps: &SharedApps,
+        peers: &PeerCalls,
+        files: Arc<dyn FileStore>,
+    ) -> Arc<Self> {
         Arc::new(Self {
             broadcasts: Broadcasts::new(config, hub),
             erasure: Erasure::new(hub, files.clone()),
             message_logs: MessageLogs::new(hub, apps, i32::from(config.api.timezone) * 60),
+            usage: Usage::new(hub, peers),
             files,
             registrations: Arc::default(),
         })
@@ -44,6 +53,7 @@ impl Services {
         tasks.spawn("registrations", &self.registrations, Registrations::run);
         tasks.spawn("erasure", &self.erasure, Erasure::run);
         tasks.spawn("broadcasts", &self.broadcasts, Broadcasts::run);
+        tasks.spawn("usage", &self.usage, Usage::run);
     }
 }
 

@@ -44,6 +44,7 @@ pub mod streams;
 pub mod supervisor;
 #[cfg(test)]
 mod tests;
+pub mod usage;
 mod watch;
 
 pub use actions::{Deleted, Deleter, MAX_SLOW_MODE, Preparation, Prepared, RoomSettings};
@@ -265,9 +266,8 @@ impl Hub {
     ) -> BoxFuture<'_, Vec<Result<Answer, Refused>>> {
         Box::pin(async move {
             let count = requests.len();
-            let busy = || (0..count).map(|_| Err(Refused::Busy(BUSY_RETRY))).collect();
             if count == 0 || self.inner.closed.load(Ordering::Acquire) || !self.is_ready() {
-                return busy();
+                return vec![Err(Refused::Busy(BUSY_RETRY)); count];
             }
             if self.is_user_erased() {
                 return vec![Err(Refused::TokenRevoked); count];
@@ -281,12 +281,7 @@ impl Hub {
                 Err(error) => return vec![Err(error.into()); count],
             }
 
-            let (caller, answers) = oneshot::channel();
-            let call = Call { requests, caller, quota: self.quota.clone() };
-            if self.inner.queue.send(Job::Call(call)).await.is_err() {
-                return busy();
-            }
-            let mut answers: Vec<_> = answers.await.unwrap_or_else(|_| busy());
+            let mut answers = self.call_even_if_closed(requests).await;
 
             // The caller does not know of the repetitions. If one was refused, the whole call counts as
             // refused.
@@ -296,6 +291,19 @@ impl Hub {
                 None => answers,
             }
         })
+    }
+
+    /// Passes requests to the driver, without the checks of [`Self::call_all`], and waits for the answers.
+    async fn call_even_if_closed(&self, requests: Vec<(UserKey, Request)>) -> Vec<Result<Answer, Refused>> {
+        let count = requests.len();
+        let busy = || vec![Err(Refused::Busy(BUSY_RETRY)); count];
+
+        let (caller, answers) = oneshot::channel();
+        let call = Call { requests, caller, quota: self.quota.clone() };
+        if count == 0 || self.inner.queue.send(Job::Call(call)).await.is_err() {
+            return busy();
+        }
+        answers.await.unwrap_or_else(|_| busy())
     }
 
     /// Whether the user of this handle has been erased since [`Self::until_erasure_of`].

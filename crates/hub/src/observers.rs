@@ -7,12 +7,13 @@
 use super::{Hub, Job};
 use crate::follow::Readers;
 use crate::jobs::Jobs;
+use crate::usage::Meter;
 use hongyan_core::{
     log::Vector,
     model::{NodeId, UserId, UserKey},
     replica::{ClockStatus, Input, Observations, Refused, Replica, Request, RoomEvent, Suspension},
 };
-use parking_lot::RwLock;
+use parking_lot::{Mutex, RwLock};
 use std::{
     sync::{
         OnceLock,
@@ -47,6 +48,7 @@ pub(super) struct Observers {
     pub has_gap: AtomicBool,
     pub level: AtomicU32,
     pub joins: crate::actions::Joins,
+    pub meter: Mutex<Meter>,
     rooms: OnceLock<Box<dyn Fn(RoomEvent) + Send + Sync>>,
 }
 
@@ -63,6 +65,7 @@ impl Observers {
             has_gap: AtomicBool::new(false),
             level: AtomicU32::new(0),
             joins: crate::actions::Joins::default(),
+            meter: Mutex::new(Meter::new(node, crate::now())),
             rooms: OnceLock::new(),
         }
     }

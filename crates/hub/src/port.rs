@@ -3,7 +3,7 @@
 use crate::ReadQuota;
 use hongyan_core::{
     log::{ConversationSetting, Item},
-    model::{Conversation, Message, MessageId},
+    model::{Conversation, Message, MessageId, UserKey},
     read::{Attribute, Entry, GroupLimits},
     replica::{Answer, Kick, Refused, RoomEnd, Welcome},
 };
@@ -13,6 +13,10 @@ use std::sync::Arc;
 /// Sends the output of the state machine to a session. The driver calls the methods, so they must not block.
 /// What they send can wait until [`Port::flush`].
 pub trait Port: Send + Sync + 'static {
+    /// The user whom the session makes [active](crate::usage). `None` for a session of the node itself.
+    fn active_user(&self) -> Option<&UserKey> {
+        None
+    }
     /// Limits the reads of the session's user. `None`: no limit.
     fn read_quota(&self) -> Option<&Arc<ReadQuota>> {
         None

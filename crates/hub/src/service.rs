@@ -75,4 +75,6 @@ pub enum Service {
     AcmeChallenge = 154,
     /// What the clock of a node shows.
     Clock = 155,
+    /// The usage that a node has counted recently.
+    Usage = 195,
 }

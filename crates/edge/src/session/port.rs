@@ -29,6 +29,10 @@ impl Session {
 }
 
 impl Port for Session {
+    fn active_user(&self) -> Option<&UserKey> {
+        Some(&self.client.user)
+    }
+
     fn read_quota(&self) -> Option<&Arc<ReadQuota>> {
         Some(&self.quota.reads)
     }

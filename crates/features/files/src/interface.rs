@@ -22,7 +22,7 @@ impl FileStore for Files {
         size: Option<u64>,
         mut bytes: Source<'static>,
     ) -> Result<FileInfo, FileError> {
-        let spool = self.receive_all(owner, Sender::Client, size, &mut bytes).await?;
+        let spool = self.receive_all(owner, Sender::Import, size, &mut bytes).await?;
         self.store(owner.clone(), Entrance::Plain, name, spool).await
     }
 

@@ -26,6 +26,8 @@ pub(super) enum Sender {
     #[default]
     Client,
     BackEnd,
+    /// An import. It has the limits of a client, and its files do not count as usage.
+    Import,
 }
 
 /// What the guests of each app and address have uploaded at this node.
@@ -63,7 +65,7 @@ impl Files {
     }
 
     pub(super) fn upload_policy(&self, owner: &UserKey, sender: Sender) -> Policy {
-        if sender == Sender::Client { self.policy(owner) } else { Policy::default() }
+        if sender == Sender::BackEnd { Policy::default() } else { self.policy(owner) }
     }
 
     /// Fails if the sender of a file may not publish one of its type.

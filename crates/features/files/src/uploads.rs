@@ -301,6 +301,9 @@ impl Files {
             }
 
             self.mark_complete(id, &mut stored, checksum).await?;
+            if sender != Sender::Import {
+                self.hub.count_upload(stored.owner.app(), stored.size);
+            }
         }
 
         drop((lock, share));

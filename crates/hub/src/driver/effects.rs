@@ -38,7 +38,10 @@ impl Driver {
 
             // For one caller or session.
             Effect::Reply(caller, answer) => self.reply(caller, answer),
-            Effect::Welcome(session, welcome) => self.tell(session, |port| port.welcome(&welcome)),
+            Effect::Welcome(session, welcome) => {
+                self.count_user(session);
+                self.tell(session, |port| port.welcome(&welcome));
+            }
             Effect::Entry(session, entry) => self.send_entry(session, entry, shared),
             // Items of large groups can wait in `deferred`. The cursor covers them, so it must not overtake
             // them.

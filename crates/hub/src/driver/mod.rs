@@ -13,6 +13,7 @@
 mod delivery;
 mod effects;
 mod health;
+mod usage;
 
 use super::{
     Call, HubOptions, HubStatus, Job, PeerEvent, Port,
@@ -24,7 +25,7 @@ use super::{
     reads::Reads,
     watch::Watchers,
 };
-use crate::{follow::Readers, metrics::Metrics};
+use crate::{follow::Readers, metrics::Metrics, usage::Day};
 use delivery::{Deferred, DeferredSize};
 use health::Health;
 use hongyan_core::{
@@ -83,6 +84,8 @@ pub(super) struct Driver {
     /// Events of links that are not processed yet.
     arrived: VecDeque<Arrived>,
     ports: Map<SessionId, Arc<dyn Port>>,
+    /// The day for which the users of `ports` have been counted as active.
+    day: Day,
     /// Sessions that were sent something in this turn.
     touched: Vec<SessionId>,
     /// Items of large groups that each session has yet to get. The driver serves these sessions a *portion*
@@ -166,6 +169,7 @@ impl Driver {
             peers: Peers::new(options.links),
             arrived: VecDeque::new(),
             ports: map(),
+            day: Day::of(begin),
             touched: Vec::new(),
             deferred: map(),
             deferred_size: DeferredSize::default(),
@@ -253,6 +257,7 @@ impl Driver {
             Some(Ok(new)) => {
                 self.writing = None;
                 self.watchers.stored(&new.items);
+                self.observers.meter.lock().count_items(&new.items, turn.now);
                 self.replica.handle(turn, Input::Appended(new));
             }
             Some(Err(error)) if error.is_temporary() => {
@@ -292,6 +297,7 @@ impl Driver {
 
         // Before the effects, so that a client who learns of an item finds it in a read.
         self.publish();
+        self.count_users_of_new_day(Day::of(turn.now));
 
         // Lets the effects encode an item of a group once for all members.
         let mut shared_items = VecDeque::new();
