@@ -11,6 +11,7 @@ use super::{
     Webhooks,
     changes::Change,
     endpoint::Endpoint,
+    erasure,
     events::{self, Event, Source},
     reader_name,
     request::Payload,
@@ -66,6 +67,9 @@ pub(super) struct SetAside {
     /// The body of any other event.
     #[serde(default)]
     pub body: Option<Arc<str>>,
+    /// The users whose erasure makes the event of a message or a report obsolete.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub users: Vec<Arc<str>>,
 }
 
 /// An event that is set aside, for operators.
@@ -143,8 +147,15 @@ impl Webhooks {
             "an event was set aside. See: hongyan webhooks"
         );
 
-        let mut record =
-            SetAside { webhook, reason, conversation: None, report: None, change: None, body: None };
+        let mut record = SetAside {
+            webhook,
+            reason,
+            conversation: None,
+            report: None,
+            change: None,
+            body: None,
+            users: Vec::new(),
+        };
         match &event.source {
             Source::Message(item) => record.conversation = Some(item.concerned().conversation),
             Source::Unread(conversation) => record.conversation = Some(*conversation),
@@ -154,7 +165,7 @@ impl Webhooks {
         }
 
         let name = loop {
-            match self.store_event(endpoint, event.id, &record).await {
+            match self.store_event(endpoint, event, &mut record).await {
                 Ok(name) => break name,
                 Err(_) => sleep(WRITE_RETRY_PAUSE).await,
             }
@@ -168,9 +179,14 @@ impl Webhooks {
     async fn store_event(
         &self,
         endpoint: &Endpoint,
-        id: MessageId,
-        record: &SetAside,
+        event: &Event,
+        record: &mut SetAside,
     ) -> Result<String, ActionError> {
+        let id = event.id;
+        let app = endpoint.app.clone();
+        let source = event.source.clone();
+        record.users = self.hub.read(move |view| erasure::users_of(view, &app, id, &source)).await?;
+
         let _naming = endpoint.naming.lock().await;
         let owner = UserKey::of_app(&endpoint.app);
         let name = match record.conversation {
@@ -184,7 +200,7 @@ impl Webhooks {
             }
             None => id.to_string(),
         };
-        self.hub.set_record(Table::EVENTS_SET_ASIDE, &owner, &name, Some(record)).await?;
+        self.hub.set_record(Table::EVENTS_SET_ASIDE, &owner, &name, Some(&*record)).await?;
         Ok(name)
     }
 

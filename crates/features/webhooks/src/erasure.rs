@@ -1,20 +1,26 @@
 //! Removes stored webhook events that name erased users.
 //!
 //! An event that is set aside is stored as a record (see `aside`). Events of `presence`, `rooms`, `contacts`
-//! and `changes` contain user ids, and some contain an IP address.
+//! and `changes` contain user ids, and some contain an IP address. The events of messages and reports
+//! cannot be sent after an erasure, so their records list the users on whom they depend.
 //!
 //! An erasure ends the user's sessions, which causes further events. Events after the erasure are removed,
 //! too, unless the user id is registered again.
 
-use super::{Webhooks, aside::SetAside};
+use super::{
+    Webhooks,
+    aside::{SetAside, event_id},
+    events::Source,
+};
 use hongyan_core::{
     log::Table,
-    model::{MessageId, UserId, UserKey},
+    model::{Kind, Message, MessageId, UserId, UserKey},
     read::{
-        self,
+        self, View,
         records::{self, Record},
     },
-    store::Erasing,
+    reports::{self, people},
+    store::{Erasing, StoreError},
 };
 use hongyan_hub::{ActionError, Changed, follow};
 use serde_json::Value;
@@ -24,6 +30,37 @@ use std::{sync::Arc, time::Duration};
 const PAGE: usize = 1_000;
 /// The wait after a change, so that one search serves all erasures that arrive meanwhile.
 const DELAY: Duration = Duration::from_secs(3);
+
+/// The users whose erasure ends the message or the report of an event. Other events name their users.
+pub(super) fn users_of(
+    view: View<'_>,
+    app: &str,
+    id: MessageId,
+    source: &Source,
+) -> Result<Vec<Arc<str>>, StoreError> {
+    let sender = |message: &Message| vec![Arc::from(message.from.id())];
+    let both = |message: &Message| vec![Arc::from(message.from.id()), message.to.clone()];
+
+    Ok(match source {
+        Source::Message(item) => match item.message() {
+            Some(message) if message.kind == Kind::System => both(message),
+            message => message.map_or_default(sender),
+        },
+        Source::Unread(conversation) => {
+            let item = read::message(view, *conversation, id, |_| true)?;
+            match item.as_ref().and_then(|item| item.message()) {
+                Some(message) if message.kind.is_between_two() => both(message),
+                message => message.map_or_default(sender),
+            }
+        }
+        Source::Report(name) if name.starts_with(people::PREFIX) => {
+            people::find(view, app, name)?.map_or_default(|filed| vec![filed.report.by, filed.copy.user])
+        }
+        Source::Report(name) => reports::find(view, app, name)?
+            .map_or_default(|(report, evidence)| vec![report.by, evidence.from]),
+        Source::Json(_) | Source::Change(_) => Vec::new(),
+    })
+}
 
 /// An event that is set aside, and names an id that was erased.
 struct EventOfErasedUser {
@@ -43,11 +80,12 @@ impl EventOfErasedUser {
             event.body.as_ref().and_then(|body| serde_json::from_str(body).ok()).unwrap_or_default();
         let listed = body[0]["userIds"].as_array().into_iter().flatten();
         let in_body = listed.chain([&body[0]["userid"], &body[0]["operatorId"]]).filter_map(Value::as_str);
-        let named = in_body.chain(event.change.iter().flat_map(|change| change.users()));
+        let in_change = event.change.iter().flat_map(|change| change.users());
+        let named = in_body.chain(in_change).chain(event.users.iter().map(|id| &**id));
 
         let with_erasure = |user: UserKey| Some((erasures.erased_at(UserId::of(&user))?, user));
         let (erased_at, user) = named.filter_map(|id| with_erasure(app.sibling(id).ok()?)).max()?;
-        let is_after_erasure = name.parse::<MessageId>().ok()?.time() > erased_at;
+        let is_after_erasure = event_id(&name).ok()?.time() > erased_at;
         Some(Self { app, name, user, is_after_erasure })
     }
 }
