@@ -210,7 +210,7 @@ test('a report keeps the text and its edits after a recall, until it is closed',
   await call('reports.close', { id });
   assert.deepEqual(ids(await cases()), [second.id]);
   await fails('reports.close', { id }, 'not_found');
-  assert.deepEqual(await auditedTargets('reports.close'), [`id=${id}`]);
+  assert.deepEqual(await auditedTargets('reports.close'), [`user=eve id=${id}`]);
   assert.doesNotMatch(JSON.stringify(await root.rows('audit.list', {}, 'entries')), /HIDDEN/);
 });
 

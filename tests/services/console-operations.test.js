@@ -344,7 +344,7 @@ test('a new app works on all nodes, and a rotation keeps or ends its tokens', as
   const { key, secret } = await root.call('apps.create', { name: 'Shop' });
   assert.deepEqual(
     (await root.call('session')).apps.find((one) => one.key === key),
-    { key, name: 'Shop', disabled: false, hasUsers: false },
+    { key, name: 'Shop', disabled: false, hasUsers: false, hidesStrangers: false },
   );
   for (const taken of [key, app]) await root.refused('apps.create', { name: 'Again', key: taken }, 'conflict');
   await root.refused('apps.create', { name: 'Bad', key: 'a b' }, 'invalid');

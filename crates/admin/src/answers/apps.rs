@@ -44,6 +44,8 @@ pub struct AppSettings {
     pub webhooks: Vec<EndpointStatus>,
     /// A sentence for each valid setting that has no effect.
     pub warnings: Vec<String>,
+    /// Whether its calls are refused, because they need a relay and the node has none.
+    pub lacks_relay: bool,
     /// The names of the nodes that have not confirmed the change of `apps.set`.
     pub unreachable: Vec<String>,
 }

@@ -13,6 +13,7 @@ use crate::{
 use hongyan_config::{App, BaseUrl, console::Role};
 use hongyan_core::{
     read::{self, View},
+    rights::Rule,
     store::Result as StoreResult,
     text::fold,
 };
@@ -55,11 +56,14 @@ struct ListedApp {
     name: String,
     disabled: bool,
     has_users: bool,
+    /// Whether its policy lets users find only people whom they know.
+    hides_strangers: bool,
 }
 
 fn describe_app(view: View<'_>, app: App) -> StoreResult<ListedApp> {
     let has_users = !read::users(view, &app.key, "", 1)?.is_empty();
-    Ok(ListedApp { key: app.key, name: app.name, disabled: app.disabled, has_users })
+    let hides_strangers = app.client_policy().forbids(Rule::Lookup);
+    Ok(ListedApp { key: app.key, name: app.name, disabled: app.disabled, has_users, hides_strangers })
 }
 
 pub(super) async fn session(call: &Call, _: Nothing) -> Result<Session> {

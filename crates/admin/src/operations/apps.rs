@@ -16,7 +16,9 @@ use hongyan_config::{
     app_settings::{AppSetting, SETTINGS, Type},
     apps_file,
     console::Role,
+    contacts::Mode,
     former::{self, FormerKey},
+    missing_relay,
     webhooks::Hook,
 };
 use hongyan_core::replica::Refused;
@@ -81,7 +83,11 @@ fn describe_app(call: &Call, secrets: Secrets) -> Result<AppSettings> {
 
     let mut webhooks = call.parts.webhooks.status();
     webhooks.retain(|status| status.app == app.key);
-    let warnings = app.warnings(hongyan_config::contacts::Mode::of(&call.parts.config));
+
+    let mode = Mode::of(&call.parts.config);
+    let warnings = app.warnings(mode);
+    let route = app.calls.route(mode, &app.client_policy());
+    let lacks_relay = missing_relay(&call.parts.config.turn, &app.key, route).is_some();
 
     Ok(AppSettings {
         key: app.key,
@@ -90,6 +96,7 @@ fn describe_app(call: &Call, secrets: Secrets) -> Result<AppSettings> {
         settings,
         webhooks,
         warnings: warnings.into_iter().map(String::from).collect(),
+        lacks_relay,
         unreachable: Vec::new(),
     })
 }

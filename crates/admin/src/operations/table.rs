@@ -146,7 +146,7 @@ operations! {
     "reports.people": Manager, App, Read, reports::people::list;
     "reports.context": Manager, App, Read, reports::context::show;
     "reports.file": Manager, App, Read, reports::files::open;
-    "reports.close": Manager, App, Change, reports::close;
+    "reports.close": Manager, App, Itself, reports::close;
     "messages.find": Anybody, App, Read, messages::find;
     "messages.why": Anybody, App, Read, messages::why;
     "messages.content": Manager, App, Read, messages::content;

@@ -7,12 +7,14 @@ use crate::{
     operations::{Call, messages},
 };
 use hongyan_core::{
+    files::linked,
     log::Item,
     model::{Conversation, Timestamp, UserKey},
     read::{self, Direction, View},
     reports::{self, Case, Evidence},
     store::Result as StoreResult,
 };
+use hongyan_interfaces::files::FileId;
 use serde::Serialize;
 use std::sync::Arc;
 
@@ -35,6 +37,16 @@ struct Neighbour {
     /// The name of its sender.
     name: Arc<str>,
     content: String,
+    /// The ids of the uploaded files that its content links.
+    files: Vec<String>,
+}
+
+impl Context {
+    /// Whether one of its messages links this file.
+    pub(super) fn has_file(&self, file: FileId) -> bool {
+        let id = file.to_string();
+        self.before.iter().chain(&self.after).any(|neighbour| neighbour.files.contains(&id))
+    }
 }
 
 /// The messages before and after a reported one, as the history of a reporter shows them now.
@@ -50,7 +62,7 @@ pub(in crate::operations) async fn show(call: &Call, Which { id }: Which) -> Res
 
 /// The context in the history of the first reporter who still sees any message around the reported one. Other
 /// reporters may have been banned, or have deleted the conversation.
-fn describe(view: View<'_>, app: &UserKey, case: &Case, now: Timestamp) -> StoreResult<Context> {
+pub(super) fn describe(view: View<'_>, app: &UserKey, case: &Case, now: Timestamp) -> StoreResult<Context> {
     let id = case.evidence.id;
     for reporter in case.reports.iter().filter_map(|report| app.sibling(&report.by).ok()) {
         let before = side(view, &reporter, &case.evidence, Direction::Before(id), now)?;
@@ -88,5 +100,6 @@ fn with_content(view: View<'_>, item: &Item) -> StoreResult<Option<Neighbour>> {
     };
     let name = read::profile(view, &message.from)?.name;
     let content = messages::shown_content(view, item, message)?.content;
-    Ok(Some(Neighbour { message: described, name, content }))
+    let files = linked(&message.class, &content).into_iter().map(|id| FileId(id).to_string()).collect();
+    Ok(Some(Neighbour { message: described, name, content, files }))
 }

@@ -1,5 +1,6 @@
 //! The files of open cases. Administrators can open them after their public links have ended.
 
+use super::context;
 use crate::{
     download::Granted,
     error::{Code, Error, Result},
@@ -7,7 +8,7 @@ use crate::{
 };
 use hongyan_core::{
     files::{linked, named_by},
-    model::Timestamp,
+    model::{Timestamp, UserKey},
     read::View,
     reports::{self, Evidence, people},
     store::Result as StoreResult,
@@ -34,12 +35,13 @@ pub(in crate::operations) fn of_picture(link: &str) -> Option<FileId> {
     named_by(link).map(FileId)
 }
 
-/// The files of the case with this id. A case that has ended has none.
-fn of_case(view: View<'_>, app: &str, id: &str, now: Timestamp) -> StoreResult<Vec<FileId>> {
-    if let Some(case) = people::case(view, app, id, now)? {
-        return Ok(case.pictures().filter_map(of_picture).collect());
+/// Whether the case with this id, or its context, has a file. A case that has ended has none.
+fn has_file(view: View<'_>, app: &UserKey, id: &str, file: FileId, now: Timestamp) -> StoreResult<bool> {
+    if let Some(case) = people::case(view, app.app(), id, now)? {
+        return Ok(case.pictures().any(|link| of_picture(link) == Some(file)));
     }
-    Ok(reports::case(view, app, id, now)?.map_or_default(|case| of_message(&case.evidence)))
+    let Some(case) = reports::case(view, app.app(), id, now)? else { return Ok(false) };
+    Ok(of_message(&case.evidence).contains(&file) || context::describe(view, app, &case, now)?.has_file(file))
 }
 
 #[derive(Deserialize)]
@@ -53,10 +55,9 @@ pub(in crate::operations) struct Open {
 /// Checks that a file belongs to an open case. The route then [sends its bytes](crate::download).
 pub(in crate::operations) async fn open(call: &Call, Open { id, file }: Open) -> Result<Granted> {
     let file: FileId = file.parse().map_err(|_| Error::field("file", "is not the id of a file"))?;
-    let app = call.key().to_owned();
+    let app = UserKey::of_app(call.key());
     let now = call.hub.now();
-    let files = call.hub.read(move |view| of_case(view, &app, &id, now)).await?;
-    if !files.contains(&file) {
+    if !call.hub.read(move |view| has_file(view, &app, &id, file, now)).await? {
         return Err(Code::NotFound.because("no open case with this id has this file"));
     }
     Ok(Granted { app: call.key().into(), file: file.to_string() })

@@ -4,8 +4,9 @@ pub(super) mod context;
 pub(super) mod files;
 pub(super) mod people;
 
-use super::{Call, messages::kind_name, page_size};
+use super::{Call, messages::kind_name, page_size, target::Target};
 use crate::{
+    Action,
     answers::Done,
     error::{Code, Error, Result},
 };
@@ -18,7 +19,7 @@ use hongyan_core::{
     store::Result as StoreResult,
 };
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
+use serde_json::{Value, json};
 use std::sync::Arc;
 
 /// A page ends with the case that makes it exceed this size, in bytes.
@@ -193,9 +194,27 @@ fn no_case() -> Error {
     Code::NotFound.because("there is no such case. Somebody may have closed it")
 }
 
-pub(super) async fn close(call: &Call, Which { id }: Which) -> Result<Done> {
-    if !call.hub.close_case(call.key(), reports::case_of(&id)).await? {
-        return Err(no_case());
+/// The user whom an open case is about.
+fn reported_user(view: View<'_>, app: &str, id: &str, now: Timestamp) -> StoreResult<Option<Arc<str>>> {
+    if let Some(case) = reports::people::case(view, app, id, now)? {
+        return Ok(Some(case.user));
     }
-    Ok(Done {})
+    Ok(reports::case(view, app, id, now)?.map(|case| case.evidence.from))
+}
+
+/// Closes a case. Its id means nothing afterwards, so the audit log also names the reported user.
+pub(super) async fn close(call: &Call, Which { id }: Which) -> Result<Done> {
+    let id = reports::case_of(&id);
+    let app = call.key().to_owned();
+    let case_id = id.to_owned();
+    let now = call.hub.now();
+    let user = call.hub.read(move |view| reported_user(view, &app, &case_id, now)).await?;
+
+    let target = Target::of(&json!({ "user": user, "id": id })).short();
+    let action = Action { action: "reports.close".into(), app: call.app.clone(), target, is_change: true };
+    let work = async {
+        let was_open = call.hub.close_case(call.key(), id).await?;
+        was_open.then_some(Done {}).ok_or_else(no_case)
+    };
+    call.audit.record(&call.by.actor, action, work).await
 }
