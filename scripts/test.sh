@@ -34,7 +34,7 @@ STEPS=(
     "rust-extended:extended:further-rust:damaged stores, planted faults and short fuzzing"
     "faults:extended:further-rust:clusters in broken networks, and a failover of their database"
     "attacks:extended:further-rust:attacks of users and peers"
-    "packages:extended:rest:the crates, the tarball, the Debian package and the installation guide"
+    "packages:extended:rest:the crates, the packages of the program and for back ends, and their guides"
     "vendor-extended:extended:rest:RongCloud's server SDKs for Python and PHP"
     "manual:extended:rest:the site of the manual, and whether its references are current"
     "format:extended:rest:rustfmt and Prettier"

@@ -90,6 +90,8 @@ missing_for_extended() {
     php -r 'exit(extension_loaded("curl") ? 0 : 1);' >/dev/null 2>&1 || echo php-cli php-curl
     python3 -m pip --version >/dev/null 2>&1 || echo python3-pip
     has phpcs || echo php-codesniffer
+    has phpunit || echo phpunit
+    has composer || echo composer
     # It makes and decodes the voice messages of the browser tests.
     has sox || echo sox libsox-fmt-base
     # The failover test runs only as root.
@@ -174,13 +176,13 @@ step_npm() {
     [ -n "${TEST_ONLY_MAIN:-}" ] || npm_packages examples scripts/compare scripts/lint
 }
 
-# Installs them unless they are there in the required versions.
-python_linters() {
-    local wanted=scripts/lint/requirements.txt directory=$target/python-linters
+# python_tools REQUIREMENTS DIRECTORY: installs them unless they are there in the required versions.
+python_tools() {
+    local wanted=$1 directory=$2
     cmp -s "$wanted" "$directory/requirements.txt" && return
     rm -rf "$directory"
     python3 -m pip install --quiet --disable-pip-version-check --no-compile --target "$directory" -r "$wanted" &&
-        cp "$wanted" "$directory"
+        cp "$wanted" "$directory/requirements.txt"
 }
 
 # conda_program PROGRAM PACKAGE: installs it from conda-forge if it is missing. Fails if that is not possible.

@@ -118,7 +118,7 @@ step_compile_extended() {
 step_packages() {
     cargo package --workspace --no-verify --allow-dirty --quiet
     require dpkg-deb
-    PACKAGE_BINARY=$TEST_HONGYAN PACKAGE_MAX_MB=1000 scripts/test-packages.sh tarball debian guide
+    PACKAGE_BINARY=$TEST_HONGYAN PACKAGE_MAX_MB=1000 scripts/test-packages.sh tarball debian guide npm wheel node php python
 }
 
 # python_packages DIRECTORY TARGET: installs them below the directory. Without them, the tests for Python are skipped.
@@ -159,7 +159,7 @@ step_php() {
 
 step_python() {
     require python3
-    python_linters || skip "cannot install Ruff and mypy"
+    python_tools scripts/lint/requirements.txt "$target/python-linters" || skip "cannot install Ruff and mypy"
     export PYTHONPATH=$target/python-linters RUFF_NO_CACHE=true
     "$PYTHONPATH/bin/ruff" check --quiet sdk/python
     "$PYTHONPATH/bin/ruff" format --quiet --diff sdk/python
