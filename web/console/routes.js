@@ -16,6 +16,7 @@ import { reportsView } from './view/reports.js';
 import { roomView } from './view/room.js';
 import { roomsView } from './view/rooms.js';
 import { startView } from './view/start.js';
+import { USAGE_ICON, usageView } from './view/usage.js';
 import { userView } from './view/user.js';
 import { usersView } from './view/users.js';
 import { webhooksView } from './view/webhooks.js';
@@ -28,7 +29,7 @@ import { wordsView } from './view/words.js';
  * @property {(view: import('./types.js').View) => Child | Promise<Child>} draw
  * @property {string} needs the operation that the login must have
  * @property {boolean} [isOfApp] whether it shows the chosen app
- * @property {keyof typeof import('../view/icons.js').drawings} [icon] makes it a section of the navigation
+ * @property {keyof typeof import('../view/icons.js').drawings | string[]} [icon] makes it a section of the navigation
  * @property {string} [parent] its section, unless it is one
  */
 
@@ -46,6 +47,7 @@ export const routes = new Map(
     messages: { draw: messagesView, needs: 'messages.find', isOfApp: true, icon: 'send' },
     message: { draw: messageView, needs: 'messages.why', isOfApp: true, parent: 'messages' },
     reports: { draw: reportsView, needs: 'reports.list', isOfApp: true, icon: 'alert' },
+    usage: { draw: usageView, needs: 'usage.get', isOfApp: true, icon: USAGE_ICON },
     app: { draw: appView, needs: 'apps.show', isOfApp: true, icon: 'settings' },
     words: { draw: wordsView, needs: 'words.list', isOfApp: true, parent: 'app' },
     webhooks: { draw: webhooksView, needs: 'apps.show', isOfApp: true, parent: 'app' },

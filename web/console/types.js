@@ -157,6 +157,11 @@
  */
 
 /**
+ * @typedef {{messages: number, activeUsers: number, newUsers: number, fileBytes: number, callMinutes: number}} Figures
+ * @typedef {Figures & {day: string}} UsageDay
+ */
+
+/**
  * The answer of each operation that has one.
  *
  * @typedef {{
@@ -189,6 +194,7 @@
  *   unreachable: string[]},
  *   'messages.why': Why,
  *   'messages.content': PushTexts & {content: string, edited?: number, reactions?: Reaction[]},
+ *   'usage.get': {days: UsageDay[], total: Figures},
  *   'apps.show': {key: string, isStored: boolean, settings: Setting[], webhooks: Webhook[], warnings?: string[]},
  *   'apps.secrets': {secret: string, settings: Setting[]},
  *   'apps.create': {key: string, secret: string},

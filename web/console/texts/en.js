@@ -2,11 +2,13 @@
 
 import { enContacts } from './en-contacts.js';
 import { enModeration } from './en-moderation.js';
+import { enUsage } from './en-usage.js';
 
 /** @type {Record<string, string>} */
 export const en = {
   ...enContacts,
   ...enModeration,
+  ...enUsage,
   'console': 'Hongyan console',
   'language': '中文',
   'language.code': 'zh-CN',

@@ -2,11 +2,13 @@
 
 import { zhContacts } from './zh-contacts.js';
 import { zhModeration } from './zh-moderation.js';
+import { zhUsage } from './zh-usage.js';
 
 /** @type {Record<string, string>} */
 export const zh = {
   ...zhContacts,
   ...zhModeration,
+  ...zhUsage,
   'console': '鸿雁管理后台',
   'language': 'English',
   'language.code': 'en',
