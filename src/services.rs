@@ -175,6 +175,7 @@ impl Services {
     /// All calls of the server API, in the order of its reference.
     pub fn reference(&self) -> Reference {
         let subjects = [
+            subjects::plain(&self.api),
             subjects::of_users(&self.api),
             vec![self.words.api()],
             subjects::of_conversations(&self.api),

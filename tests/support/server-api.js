@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { request } from 'node:http';
-import { signedHeaders } from './signing.js';
+import { proofHeaders, signedHeaders } from './signing.js';
 
 export const KEY = 'test';
 export const SECRET = 'not-a-secret-but-a-test';
@@ -37,6 +37,29 @@ export async function callJson(node, path, body) {
 export async function call(node, path, body) {
   const answer = await callJson(node, path, body);
   assert.equal(answer.code, 200, JSON.stringify(answer));
+  return answer;
+}
+
+/**
+ * Makes a plain call, and returns its answer. A failure is thrown as an `Error` with `status` and `error`.
+ *
+ * @param {{url: string}} node
+ * @param {string} name such as `users/put`
+ * @param {Record<string, any>} [fields]
+ * @param {{app?: import('./signing.js').App, bytes?: string | Uint8Array}} [options] `bytes` is a file. It is
+ *   sent as the body, and the fields as the query.
+ */
+export async function callPlain(node, name, fields = {}, { app = APP, bytes } = {}) {
+  const route = `/api/${name}`;
+  const isFile = bytes !== undefined;
+  const query = isFile ? String(new URLSearchParams(fields)) : '';
+  const body = bytes ?? JSON.stringify(fields);
+  const type = isFile ? 'application/octet-stream' : 'application/json';
+  const headers = { ...proofHeaders(app, { route, query, body }), 'content-type': type };
+
+  const response = await fetch(`${node.url}${route}${query && `?${query}`}`, { method: 'POST', headers, body });
+  const answer = await response.json();
+  if (!response.ok) throw Object.assign(new Error(answer.message), { status: response.status, error: answer.error });
   return answer;
 }
 

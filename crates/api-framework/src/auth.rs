@@ -1,4 +1,4 @@
-//! Authentication of calls by the headers `App-Key`, `Nonce`, `Timestamp` and `Signature`.
+//! RongCloud's authentication of calls, by the headers `App-Key`, `Nonce`, `Timestamp` and `Signature`.
 //!
 //! The signature is the SHA-1 hash of secret, nonce and timestamp in hexadecimal digits. It does not include
 //! the body. A nonce can be used again, and the timestamp can have any age by default, because RongCloud's
@@ -54,7 +54,7 @@ pub fn admit<'a>(
     let timestamp = timestamp?;
     let given_signature = given_signature?;
 
-    let app = apps.get(key).ok_or_else(|| ApiError::new(Code::UnknownApp, "the app key is unknown."))?;
+    let app = known_app(apps, key)?;
     if is_webhook_nonce(nonce, timestamp) {
         return Err(ApiError::new(Code::Signature, "the nonce is reserved for the requests of webhooks."));
     }
@@ -62,16 +62,25 @@ pub fn admit<'a>(
         return Err(ApiError::new(Code::Signature, "the signature is wrong."));
     }
 
-    if app.disabled {
-        return Err(ApiError::new(Code::AppDisabled, "the app is disabled."));
-    }
+    check_enabled(app)?;
     if let Some(skew) = skew {
         check_age(timestamp, now, skew)?;
     }
     Ok(app)
 }
 
-fn required_header<'a>(headers: &'a HeaderMap, name: &str) -> Result<&'a str, ApiError> {
+pub(super) fn known_app<'a>(apps: &'a Apps, key: &str) -> Result<&'a App, ApiError> {
+    apps.get(key).ok_or_else(|| ApiError::new(Code::UnknownApp, "the app key is unknown."))
+}
+
+pub(super) fn check_enabled(app: &App) -> Result<(), ApiError> {
+    if app.disabled {
+        return Err(ApiError::new(Code::AppDisabled, "the app is disabled."));
+    }
+    Ok(())
+}
+
+pub(super) fn required_header<'a>(headers: &'a HeaderMap, name: &str) -> Result<&'a str, ApiError> {
     headers
         .get(name)
         .and_then(|value| std::str::from_utf8(value.as_bytes()).ok())

@@ -116,7 +116,7 @@ pub fn decode(encoding: Encoding, body: &[u8]) -> Result<Params<'_>, ApiError> {
 }
 
 /// Decodes `a=1&b=2`.
-fn form(body: &[u8], charset: Charset) -> Vec<Field<'_>> {
+pub(crate) fn form(body: &[u8], charset: Charset) -> Vec<Field<'_>> {
     body.trim_ascii().split(|&byte| byte == b'&').filter_map(|pair| form_field(pair, charset)).collect()
 }
 
@@ -159,7 +159,7 @@ fn unescape(text: &[u8]) -> Cow<'_, [u8]> {
     percent_encoding::percent_decode(&spaced).collect::<Vec<_>>().into()
 }
 
-fn json(body: &[u8]) -> Result<Vec<Field<'_>>, ApiError> {
+pub(crate) fn json(body: &[u8]) -> Result<Vec<Field<'_>>, ApiError> {
     let wrong = |error: &serde_json::Error| {
         let what = if error.is_data() { "is not a JSON object" } else { "is not JSON" };
         let message = format!("the body {what} (line {}, column {}).", error.line(), error.column());

@@ -11,6 +11,7 @@ use super::{
     parameter::Schema,
     params::Params,
     reply::Fields,
+    routes,
     sending::repeats::Repeats,
     shape::{Member, check_object},
 };
@@ -40,6 +41,8 @@ use std::{sync::Arc, time::Duration};
 ///     example: r#"{"users":["bo","cy"],"next":"2.cy"}"#
 /// }
 /// ```
+///
+/// A path that begins with `api/` declares a [plain](crate::plain) call.
 ///
 /// Further paths can follow the first one. A parameter's type decides how it is checked, see `parameter`. A
 /// field without a name is a group of parameters that several calls have in common, see [`parameters!`].
@@ -234,11 +237,23 @@ impl Call {
         Self { takes_file: true, ..self }
     }
 
+    /// Whether it is a [plain](crate::plain) call.
+    #[must_use]
+    pub fn is_plain(&self) -> bool {
+        routes::is_plain(self.paths[0])
+    }
+
     /// The documentation of its parameters.
     #[must_use]
     pub fn describe(&self) -> Vec<ParameterDoc> {
         let mut all = Vec::new();
         (self.parameters)(&mut all);
+
+        for parameter in &mut all {
+            if matches!(parameter.schema, Schema::Flag) && !self.is_plain() {
+                parameter.schema = Schema::OneOf(&[0, 1]);
+            }
+        }
         all
     }
 
@@ -249,8 +264,11 @@ impl Call {
         })
     }
 
-    /// The example of its response, with `code`.
+    /// The example of its response. That of one of RongCloud's calls gets `code`.
     pub(super) fn full_example(&self) -> String {
+        if self.is_plain() {
+            return self.example.into();
+        }
         let members = self.example.trim_start_matches('{');
         let comma = if members == "}" { "" } else { "," };
         format!("{{\"code\":200{comma}{members}")
@@ -270,7 +288,7 @@ pub struct Context {
     pub base: hongyan_config::BaseUrl,
     /// The app that calls.
     pub app: App,
-    /// The header `Timestamp`. Some back ends set it only once, when they start.
+    /// The time of the proof, or the header `Timestamp`. Some back ends set that only once, when they start.
     pub signed_at: Option<hongyan_core::model::Timestamp>,
     /// Recent calls with the parameter `msgRandom`, by which a repeated call is recognised.
     pub repeats: Arc<Repeats>,
@@ -279,7 +297,8 @@ pub struct Context {
 }
 
 impl Context {
-    /// The request and its unread body.
+    /// The request and its unread body. A body that differs from the request's proof ends with an error, so
+    /// read it to its end before anything takes effect.
     ///
     /// # Errors
     /// If the call was not added with [`Call::taking_file`].

@@ -1,9 +1,12 @@
-//! Errors of calls, with the numbers that callers see.
+//! Errors of calls. A plain call shows the [`Kind`] of an error, one of RongCloud's calls its [`Code`].
+
+mod kind;
 
 use hongyan_core::{contacts::Why, model::BadId, replica::Refused, store::StoreError};
 use hongyan_hub::ActionError;
+pub use kind::Kind;
 
-/// Kinds of errors.
+/// The errors of RongCloud's calls.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Code {
     /// There is no such call.
@@ -106,7 +109,7 @@ impl Code {
             Self::Parameter | Self::Missing => "A parameter is missing or invalid. `errorMessage` names it.",
             Self::NoBody => "The body is empty, although the call has required parameters.",
             Self::Signature => {
-                "`Signature` is wrong, a header is missing, or the timestamp differs by more than `api.timestamp_skew`."
+                "`Signature` or the proof is wrong, a header is missing, or the timestamp differs by more than `api.timestamp_skew`."
             }
             Self::TooLong => "A parameter is too long.",
             Self::AppDisabled => "The app is disabled.",
@@ -121,12 +124,14 @@ impl Code {
     }
 }
 
-/// Why a call was refused. It contains no values from the request, so it can be logged.
+/// Why a call was refused. It contains no texts of users and no secrets, so it can be logged.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{message}")]
 pub struct ApiError {
-    /// The kind of error.
+    /// What RongCloud's calls show.
     pub code: Code,
+    /// What plain calls show.
+    pub kind: Kind,
     /// For people: which parameter is wrong, and why.
     pub message: String,
 }
@@ -135,7 +140,31 @@ impl ApiError {
     /// An error.
     #[must_use]
     pub fn new(code: Code, message: impl Into<String>) -> Self {
-        Self { code, message: message.into() }
+        Self { code, kind: Kind::of_code(code), message: message.into() }
+    }
+
+    /// The same error, with another kind for plain calls.
+    #[must_use]
+    pub fn with_kind(self, kind: Kind) -> Self {
+        Self { kind, ..self }
+    }
+
+    /// What the call names does not exist.
+    #[must_use]
+    pub fn not_found(message: impl Into<String>) -> Self {
+        Self::new(Code::Parameter, message).with_kind(Kind::NotFound)
+    }
+
+    /// A rule forbids the call.
+    #[must_use]
+    pub fn not_allowed(message: impl Into<String>) -> Self {
+        Self::new(Code::Parameter, message).with_kind(Kind::NotAllowed)
+    }
+
+    /// The call does not fit the stored state.
+    #[must_use]
+    pub fn conflict(message: impl Into<String>) -> Self {
+        Self::new(Code::Parameter, message).with_kind(Kind::Conflict)
     }
 
     /// The required parameter `field` is missing.
@@ -188,13 +217,15 @@ impl ApiError {
 
 impl From<Refused> for ApiError {
     fn from(refused: Refused) -> Self {
-        match refused {
+        let kind = Kind::of_refusal(&refused);
+        let error = match refused {
             Refused::Busy(_) => Self::new(Code::Internal, "the server is busy, try again."),
             Refused::Invalid(what) => Self::new(Code::Parameter, format!("{what}.")),
             Refused::Failed => Self::internal(),
             Refused::Rule(why, sentence) => Self::new(Code::Rule(why), format!("{sentence}.")),
             refused => Self::new(Code::Parameter, format!("{refused}.")),
-        }
+        };
+        error.with_kind(kind)
     }
 }
 

@@ -1,11 +1,12 @@
-//! The framework of the server API, which back ends call over HTTP. The API is compatible with RongCloud's.
+//! The framework of the server API, which back ends call over HTTP. It has two dialects: the [`plain`] calls,
+//! and those that are compatible with RongCloud's.
 //!
 //! Each call is declared once, with its parameters, checks and documentation (`call`), and appears on the
-//! reference page at `/docs`. The path selects the call, [`auth`] checks the signature, [`body`] decodes the
-//! parameters, the call is carried out, and [`reply`] encodes the response.
+//! reference page at `/docs`. The path selects the call, [`proof`] or [`auth`] authenticates it, [`plain`] or
+//! [`body`] decodes the parameters, the call is carried out, and [`reply`] encodes the response.
 //!
-//! Every response has the same envelope, errors included. Invalid requests never result in a status of 500 or
-//! above. After a 200 response, the changes are on disk. Secrets, tokens and contents are never logged.
+//! Invalid requests never result in a status of 500 or above. After a 200 response, the changes are on disk.
+//! Secrets, tokens and contents are never logged.
 
 pub mod auth;
 pub mod body;
@@ -14,12 +15,15 @@ mod charset;
 pub mod conversations;
 pub mod disposition;
 pub mod error;
+mod gate;
 mod joined_ids;
 mod multipart;
 pub mod objects;
 mod open_api;
 pub mod parameter;
 pub mod params;
+pub mod plain;
+pub mod proof;
 pub mod rate;
 pub mod reference;
 pub mod reply;
@@ -33,7 +37,7 @@ use axum::{
     body::{Body, HttpBody as _},
     extract::{Request, State},
     http::{
-        HeaderMap, Method,
+        Method,
         header::{CONTENT_ENCODING, CONTENT_TYPE},
         request::Parts,
     },
@@ -44,28 +48,23 @@ use bytes::{Bytes, BytesMut};
 use call::{Call, Context};
 use error::{ApiError, Code};
 use futures_util::future::BoxFuture;
+use gate::{Admitted, Gate};
 use hongyan_config::{ApiConfig, Config, TokenConfig, contacts::Mode};
-use hongyan_core::{model::Timestamp, replica::Refused, time::DAY};
-use hongyan_hub::{
-    Hub, ReadQuota,
-    apps::{App, SharedApps},
-    refusals::Refusals,
-};
+use hongyan_core::{replica::Refused, time::DAY};
+use hongyan_hub::{Hub, apps::SharedApps, refusals::Refusals};
 use http_body_util::BodyExt as _;
+use params::Params;
 use parking_lot::Mutex;
-use rate::Rates;
-use reply::Fields;
+use proof::BodyCheck;
+use reply::{Fields, Format};
 use routes::Calls;
 use sending::repeats::Repeats;
 use std::{
-    collections::HashMap,
     num::NonZeroU32,
     sync::Arc,
     time::{Duration, Instant},
 };
 
-/// Reads of the store that the calls of one app can run at a time. Further reads wait.
-const CONCURRENT_READS_PER_APP: usize = 2;
 /// The response of a node that has not caught up with its peers.
 const NOT_READY: Refused = Refused::Busy(Duration::from_secs(1));
 
@@ -161,17 +160,12 @@ pub struct ApiState {
 
 /// The server API. It responds to every path, with an error for unknown ones.
 pub fn router(state: ApiState) -> Router {
-    let gate = Gate {
-        apps: state.apps,
-        rates: state.options.calls_per_second.map(Rates::new),
-        options: Arc::new(state.options),
-        reads: Mutex::default(),
-    };
     let api = Arc::new(Api {
         hub: state.hub,
         calls: state.calls,
         refusals: state.refusals,
-        gate,
+        gate: Gate::new(state.apps, &state.options),
+        options: Arc::new(state.options),
         repeats: Arc::default(),
     });
     Router::new().fallback(handle).with_state(api)
@@ -182,6 +176,7 @@ struct Api {
     calls: Arc<Calls>,
     refusals: Arc<Refusals>,
     gate: Gate,
+    options: Arc<Options>,
     repeats: Arc<Repeats>,
 }
 
@@ -196,7 +191,7 @@ async fn handle(State(api): State<Arc<Api>>, request: Request) -> Response {
         metrics.api_requests.with_label_values(&[path]).inc();
     }
     if let Err(error) = &outcome {
-        let label = error.code.numbers().label;
+        let label = if format == Format::Plain { error.kind.name() } else { error.code.numbers().label };
         metrics.api_errors.with_label_values(&[label]).inc();
     }
     log(&parts, started, outcome.as_ref().err());
@@ -210,8 +205,8 @@ impl Api {
     ///
     /// * `call`: the call that the request's path selects, if there is one.
     async fn respond(&self, parts: &Parts, mut body: Body, call: Option<&Call>) -> Result<Fields, ApiError> {
-        let options = &self.gate.options;
-        let (call, app) = match self.admit(parts, call) {
+        let options = &self.options;
+        let (call, admitted) = match self.admit(parts, call) {
             Ok(admitted) => admitted,
             Err(error) => {
                 drain(body, options.body_timeout).await;
@@ -223,10 +218,23 @@ impl Api {
         };
 
         // A call that takes a file reads the body itself, and leaves an empty one here.
-        let unread =
-            call.takes_file.then(|| Arc::new((parts.clone(), Mutex::new(std::mem::take(&mut body)))));
+        let file_check = BodyCheck::default();
+        let unread = call.takes_file.then(|| {
+            let file = std::mem::take(&mut body);
+            let file = match admitted.body {
+                Some(hash) => hash.check_stream(file, file_check.clone()),
+                None => file,
+            };
+            Arc::new((parts.clone(), Mutex::new(file)))
+        });
+
         let bytes = collect(body, options.max_body(), options.body_timeout).await?;
-        let run = prepare(call, Context { unread, ..self.context(parts, app) }, parts, &bytes)?;
+        if let Some(hash) = admitted.body
+            && !call.takes_file
+        {
+            hash.check(&bytes)?;
+        }
+        let run = prepare(call, Context { unread, ..self.context(parts, admitted) }, parts, &bytes)?;
         drop(bytes);
 
         if !self.hub.is_ready() {
@@ -234,7 +242,7 @@ impl Api {
             return Err(NOT_READY.into());
         }
 
-        let fields = run.await?;
+        let fields = run.await.map_err(|error| file_check.get().cloned().unwrap_or(error))?;
         if cfg!(debug_assertions) {
             call.check_response(&fields)?;
         }
@@ -242,55 +250,26 @@ impl Api {
     }
 
     /// Checks that the call exists for the request's method, and returns it with the app that makes it.
-    fn admit<'a>(&self, parts: &Parts, call: Option<&'a Call>) -> Result<(&'a Call, App), ApiError> {
+    fn admit<'a>(&self, parts: &Parts, call: Option<&'a Call>) -> Result<(&'a Call, Admitted), ApiError> {
         let accepts_method =
             |call: &&Call| parts.method == Method::POST || (parts.method == Method::GET && call.accepts_get);
         let Some(call) = call.filter(accepts_method) else {
             return Err(ApiError::new(Code::NotFound, "there is no such call. See /docs."));
         };
 
-        let app = self.gate.admit(&parts.headers, self.hub.now())?;
-        Ok((call, app))
+        Ok((call, self.gate.admit(call, parts, self.hub.now())?))
     }
 
-    fn context(&self, parts: &Parts, app: App) -> Context {
+    fn context(&self, parts: &Parts, Admitted { app, signed_at, .. }: Admitted) -> Context {
         Context {
             hub: self.hub.with_quota(self.gate.read_quota(&app)),
             refusals: self.refusals.clone(),
             base: hongyan_http_server::public::Caller::of(&parts.extensions).base,
-            options: self.gate.options.clone(),
+            options: self.options.clone(),
             app,
-            signed_at: auth::signed_at(&parts.headers),
+            signed_at,
             repeats: self.repeats.clone(),
             unread: None,
-        }
-    }
-}
-
-/// Authenticates apps and limits how often they call.
-struct Gate {
-    apps: SharedApps,
-    rates: Option<Rates>,
-    options: Arc<Options>,
-    /// Limits the reads of each app. Only apps with a valid signature get an entry.
-    reads: Mutex<HashMap<Arc<str>, Arc<ReadQuota>>>,
-}
-
-impl Gate {
-    fn read_quota(&self, app: &App) -> Arc<ReadQuota> {
-        // The 0 means that the time spent on reads has no limit.
-        let new = || Arc::new(ReadQuota::new(CONCURRENT_READS_PER_APP, 0));
-        self.reads.lock().entry(app.key.clone()).or_insert_with(new).clone()
-    }
-
-    fn admit(&self, headers: &HeaderMap, now: Timestamp) -> Result<App, ApiError> {
-        let apps = self.apps.now();
-        let app = auth::admit(headers, &apps, now, self.options.timestamp_skew)?;
-        match &self.rates {
-            Some(rates) if !rates.allow(&app.key, std::time::Instant::now()) => {
-                Err(ApiError::new(Code::RateLimited, "the app makes too many calls. Try again later."))
-            }
-            _ => Ok(app.clone()),
         }
     }
 }
@@ -308,7 +287,13 @@ fn prepare(
         return Err(ApiError::parameter("Content-Encoding", "is not supported. Send the body uncompressed"));
     }
 
-    let received = Received::new(header(CONTENT_TYPE), parts.uri.query().unwrap_or_default(), bytes)?;
+    let query = parts.uri.query().unwrap_or_default();
+    if call.is_plain() {
+        let params = plain_params(call, query, bytes)?.with_max_content(context.options.max_content);
+        return (call.start)(context, &params);
+    }
+
+    let received = Received::new(header(CONTENT_TYPE), query, bytes)?;
     let params = received.params()?.with_max_content(context.options.max_content);
     let run = (call.start)(context.clone(), &params).map_err(|error| match error.code {
         Code::Missing if params.is_blank() => {
@@ -324,6 +309,15 @@ fn prepare(
         joined_ids::check(&context, joined).await?;
         run.await
     }))
+}
+
+fn plain_params<'a>(call: &Call, query: &'a str, body: &'a [u8]) -> Result<Params<'a>, ApiError> {
+    let declared = call.describe();
+    if call.takes_file {
+        plain::read_query(&declared, query)
+    } else {
+        plain::read_body(&declared, query, body)
+    }
 }
 
 /// Receives the whole body, up to `max` bytes.

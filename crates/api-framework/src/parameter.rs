@@ -31,7 +31,7 @@ pub trait Parameter: Sized {
 /// The values of a parameter, for the documentation.
 #[derive(Clone, Copy, Debug)]
 pub enum Schema {
-    /// Text of at most this many bytes.
+    /// Text of at most this many bytes, such as an id. A plain call also accepts a whole number for it.
     Text(usize),
     /// Text of at most this many characters.
     Characters(usize),
@@ -53,18 +53,31 @@ pub enum Schema {
     Object(Shape, usize),
     /// At most this many JSON objects of this shape.
     Objects(Shape, usize),
+    /// `true` or `false`. RongCloud's calls document it as 0 or 1.
+    Flag,
+    /// One of these texts.
+    Word(&'static [&'static str]),
+    /// Such a value, or `null`, which removes the stored one.
+    Nullable(fn() -> Self),
+    /// A JSON object with such values for at most this many ids.
+    ById(fn() -> Self, usize),
+    /// Any JSON object of at most `limits.content` bytes.
+    AnyObject,
 }
 
 impl Schema {
     /// Whether a value is an object or a list of objects.
-    pub(super) const fn has_objects(self) -> bool {
+    pub(super) fn has_objects(self) -> bool {
         match self {
-            Self::Map | Self::Object(..) | Self::Objects(..) => true,
+            Self::Map | Self::Object(..) | Self::Objects(..) | Self::ById(..) | Self::AnyObject => true,
+            Self::Nullable(inner) => inner().has_objects(),
             Self::Text(_)
             | Self::Characters(_)
             | Self::Content
             | Self::Number(..)
             | Self::OneOf(_)
+            | Self::Flag
+            | Self::Word(_)
             | Self::Users(_)
             | Self::Joined(_)
             | Self::Texts(_) => false,
@@ -175,7 +188,7 @@ impl<const MIN: u64, const MAX: u64> Parameter for Number<MIN, MAX> {
 
 impl Parameter for bool {
     fn schema() -> Schema {
-        Schema::OneOf(&[0, 1])
+        Schema::Flag
     }
 
     fn find(params: &Params<'_>, _app: &str, name: &str) -> Result<Option<Self>, ApiError> {

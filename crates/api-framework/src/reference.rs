@@ -3,12 +3,13 @@
 //! Both are generated from the declarations of the calls.
 
 use super::{
-    auth::HEADERS,
+    auth,
     call::{Call, ParameterDoc},
-    error::{Code, Numbers},
+    error::{Code, Kind, Numbers},
     open_api,
     parameter::Schema,
-    routes::Calls,
+    proof,
+    routes::{Calls, Subject, route},
 };
 use axum::{Router, http::header, routing::get};
 use bytes::Bytes;
@@ -16,6 +17,20 @@ use std::{
     fmt::Write as _,
     sync::{Arc, OnceLock},
 };
+
+const PLAIN_INTRODUCTION: &str = "Your back end uses these calls to manage users, conversations, messages and \
+    chatrooms. The packages for Node.js, PHP and Python have a method for each of them.\n\n\
+    OpenAPI document: `/docs/openapi.json`.";
+
+const ABOUT_PLAIN_REQUESTS: &str = "A call is a `POST` request with one JSON object in UTF-8, and returns one. \
+    After the status 200, its changes are on disk. An unknown field, a key that is given twice and a value of \
+    the wrong type are refused. In `put` and `update`, an omitted field stays as it is, and `null` removes it. \
+    Times are milliseconds since 1970. An id is a string, but a whole number is accepted too.\n\n\
+    Two headers authenticate each request:";
+
+const ABOUT_PLAIN_ERRORS: &str = "An error has the fields `error` and `message`. A program decides by `error`. \
+    `message` is for people, and can change. Every call can be repeated safely, with a new proof. For that, \
+    `messages/send` needs a `key`.";
 
 const EXAMPLE: &str = r#"HY_KEY=…       # hongyan app list
 HY_SECRET=…    # hongyan app list --show-secret
@@ -28,10 +43,9 @@ curl -H "App-Key: $HY_KEY" -H "Nonce: $nonce" -H "Timestamp: $time" -H "Signatur
 const POLICY: &str = "default-src 'none'; style-src 'self'; img-src 'self'; base-uri 'none'; form-action 'none'; \
     frame-ancestors 'none'";
 
-const INTRODUCTION: &str = "Your back end uses this API to register users, get tokens for them and send \
-    messages. The calls on this page are compatible with RongCloud's. Its calls for ultra groups, bots, \
-    agents and SMS are not supported, and return the error 404. So do those for profiles, friends and \
-    hosted groups until the app's setting `contacts.enabled` is on.\n\n\
+const INTRODUCTION: &str = "These calls are compatible with RongCloud's, for back ends that move from it. Its \
+    calls for ultra groups, bots, agents and SMS are not supported, and return the error 404. So do those for \
+    profiles, friends and hosted groups until the app's setting `contacts.enabled` is on.\n\n\
     OpenAPI document: `/docs/openapi.json`.";
 
 const ABOUT_REQUESTS: &str = "Calls are `POST` requests. The parameters are a form, a multipart form or a \
@@ -41,7 +55,7 @@ const ABOUT_REQUESTS: &str = "Calls are `POST` requests. The parameters are a fo
     A list is a repeated parameter (`userId=a&userId=b`, also with `userId[]` or `userId[0]`), or a JSON \
     list. Commas do not separate ids. A parameter that is not a list is refused if it has several values. \
     Empty parameters count as missing. Unknown ones are ignored.\n\n\
-    Four headers authenticate each request:";
+    A request is authenticated by `App-Key` and `Hongyan-Proof`, like a plain call, or by these four headers:";
 
 const ABOUT_ERRORS: &str = "An error has the fields `url`, `code` and `errorMessage`, which names the \
     parameter and what is wrong with it. An invalid call changes nothing. After a server error (1000), \
@@ -102,9 +116,14 @@ pub fn page(reference: &Reference, root: &str) -> String {
          <link rel=\"icon\" href=\"{root}logo.svg\"><link rel=\"stylesheet\" href=\"{root}docs.css\">\
          </head><body>",
     );
-    navigation(&mut out, &reference.calls);
+    let (plain, compatible) = dialects(&reference.calls);
+    navigation(&mut out, plain, compatible);
 
     out.push_str("<main id=\"top\"><h1>Server API</h1>");
+    plain_basics(&mut out);
+    sections(&mut out, plain);
+
+    out.push_str("<h1 id=\"rongcloud\">RongCloud's API</h1>");
     paragraphs(&mut out, INTRODUCTION);
     requests(&mut out);
     errors(&mut out);
@@ -113,41 +132,85 @@ pub fn page(reference: &Reference, root: &str) -> String {
     out.push_str("<h2 id=\"notices\">Notices in chatrooms</h2>");
     paragraphs(&mut out, reference.notices);
 
-    for (subject, calls) in reference.calls.subjects() {
-        write(&mut out, format_args!("<h2>{subject}</h2>"));
-        calls.iter().for_each(|call| section(&mut out, call));
-    }
+    sections(&mut out, compatible);
     out.push_str("</main></body></html>");
     out
 }
 
+/// The subjects of the plain calls, and those of RongCloud's.
+fn dialects(calls: &Calls) -> (&[Subject], &[Subject]) {
+    let all = calls.subjects();
+    all.split_at(all.partition_point(|(_, calls)| calls.iter().any(Call::is_plain)))
+}
+
 /// The links to all sections.
-fn navigation(out: &mut String, calls: &Calls) {
+fn navigation(out: &mut String, plain: &[Subject], compatible: &[Subject]) {
     out.push_str(
-        "<nav><a class=\"title\" href=\"#top\">Hongyan server API</a><a href=\"#requests\">Requests</a>\
+        "<nav><a class=\"title\" href=\"#top\">Hongyan server API</a><a href=\"#plain-requests\">Requests</a>\
+         <a href=\"#plain-errors\">Errors</a>",
+    );
+    links(out, plain);
+
+    out.push_str(
+        "<a class=\"title\" href=\"#rongcloud\">RongCloud's API</a><a href=\"#requests\">Requests</a>\
          <a href=\"#errors\">Errors</a><a href=\"#ignored\">Ignored parameters</a>\
          <a href=\"#notices\">Notices in chatrooms</a>",
     );
-    for (subject, calls) in calls.subjects() {
+    links(out, compatible);
+    out.push_str("</nav>");
+}
+
+fn links(out: &mut String, subjects: &[Subject]) {
+    for (subject, calls) in subjects {
         write(out, format_args!("<p>{subject}</p>"));
         for call in calls {
             let path = call.paths[0];
             write(out, format_args!("<a href=\"#{path}\">{path}</a>"));
         }
     }
-    out.push_str("</nav>");
 }
 
-/// The section on the encoding and the authentication of requests.
+fn sections(out: &mut String, subjects: &[Subject]) {
+    for (subject, calls) in subjects {
+        write(out, format_args!("<h2>{subject}</h2>"));
+        for call in calls {
+            section(out, call);
+        }
+    }
+}
+
+/// What all plain calls have in common.
+fn plain_basics(out: &mut String) {
+    paragraphs(out, PLAIN_INTRODUCTION);
+
+    out.push_str("<h2 id=\"plain-requests\">Requests</h2>");
+    paragraphs(out, ABOUT_PLAIN_REQUESTS);
+    headers(out, &proof::HEADERS);
+
+    out.push_str("<h2 id=\"plain-errors\">Errors</h2>");
+    paragraphs(out, ABOUT_PLAIN_ERRORS);
+    out.push_str("<table><tr><th>error<th>HTTP status<th>meaning");
+    for kind in Kind::ALL {
+        let meaning = inline(kind.meaning());
+        write(out, format_args!("<tr><td><code>{}</code><td>{}<td>{meaning}", kind.name(), kind.status()));
+    }
+    out.push_str("</table>");
+}
+
+/// The section on the encoding and the authentication of RongCloud's requests.
 fn requests(out: &mut String) {
     out.push_str("<h2 id=\"requests\">Requests</h2>");
     paragraphs(out, ABOUT_REQUESTS);
+    headers(out, &auth::HEADERS);
+    write(out, format_args!("<pre tabindex=\"0\">{}</pre>", escape(EXAMPLE)));
+}
 
+fn headers(out: &mut String, all: &[(&str, &str)]) {
     out.push_str("<table>");
-    for (name, text) in HEADERS {
+    for (name, text) in all {
         write(out, format_args!("<tr><td><code>{name}</code><td>{}", inline(text)));
     }
-    write(out, format_args!("</table><pre tabindex=\"0\">{}</pre>", escape(EXAMPLE)));
+    out.push_str("</table>");
 }
 
 /// The section on errors.
@@ -186,12 +249,12 @@ fn quoted(names: &[&str]) -> String {
 /// The section of a call.
 fn section(out: &mut String, call: &Call) {
     let path = call.paths[0];
-    write(out, format_args!("<section id=\"{path}\"><h3><span>POST</span> /{path}.json</h3>"));
+    write(out, format_args!("<section id=\"{path}\"><h3><span>POST</span> {}</h3>", route(path)));
     paragraphs(out, call.doc);
     if let [_, others @ ..] = call.paths
         && !others.is_empty()
     {
-        let others: Vec<_> = others.iter().map(|path| format!("`/{path}.json`")).collect();
+        let others: Vec<_> = others.iter().map(|path| format!("`{}`", route(path))).collect();
         paragraphs(out, &format!("Also available as {}.", others.join(", ")));
     }
 
@@ -229,6 +292,13 @@ fn values(schema: Schema) -> String {
         Schema::Texts(max) => format!("up to {} texts", grouped(max as u64)),
         Schema::Object(_, max) => format!("a JSON object, up to {} bytes", grouped(max as u64)),
         Schema::Objects(_, max) => format!("up to {} objects", grouped(max as u64)),
+        Schema::Flag => inline("`true` or `false`"),
+        Schema::Word(words) => inline(&format!("one of {}", quoted(words))),
+        Schema::Nullable(inner) => format!("{}, or {}", values(inner()), inline("`null`")),
+        Schema::ById(value, max) => {
+            format!("up to {} ids, each with {}", grouped(max as u64), values(value()))
+        }
+        Schema::AnyObject => inline("a JSON object, up to `limits.content` bytes"),
     }
 }
 

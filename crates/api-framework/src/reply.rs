@@ -9,9 +9,11 @@ use axum::{
 use serde::ser::{SerializeMap as _, Serializer as _};
 use serde_json::{Value, value::RawValue};
 
-/// The format of a response. The extension of the path selects it.
+/// The format of a response. The path selects it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Format {
+    /// That of [plain](crate::plain) calls: JSON without an envelope.
+    Plain,
     /// `.json`. Also used for unknown extensions.
     Json,
     /// `.xml`.
@@ -71,10 +73,20 @@ impl Fields {
     }
 }
 
+impl From<Fields> for Value {
+    fn from(fields: Fields) -> Self {
+        fields.values.into_iter().collect()
+    }
+}
+
 /// Encodes the response to a call of `path`.
 #[must_use]
 pub fn respond(format: Format, path: &str, outcome: Result<Fields, ApiError>) -> Response {
     let (status, fields, written) = match outcome {
+        Ok(fields) if format == Format::Plain => (200, fields.values, fields.written),
+        Err(ApiError { kind, message, .. }) if format == Format::Plain => {
+            (kind.status(), vec![("error", kind.name().into()), ("message", message.into())], None)
+        }
         Ok(fields) => {
             let mut all = vec![("code", 200.into())];
             all.extend(fields.values);
@@ -88,7 +100,7 @@ pub fn respond(format: Format, path: &str, outcome: Result<Fields, ApiError>) ->
         }
     };
     let (media, body) = match format {
-        Format::Json => ("application/json; charset=utf-8", json(&fields, written)),
+        Format::Plain | Format::Json => ("application/json; charset=utf-8", json(&fields, written)),
         Format::Xml => ("text/xml; charset=utf-8", xml(&fields)),
     };
 

@@ -3,8 +3,20 @@
 use super::{call::Call, reply::Format};
 use std::{borrow::Cow, collections::HashMap};
 
-/// Calls that belong together, and their heading in the reference.
+/// Calls of one dialect that belong together, and their heading in the reference.
 pub type Subject = (&'static str, Vec<Call>);
+
+/// Whether a declared path is that of a [plain](crate::plain) call.
+#[must_use]
+pub fn is_plain(path: &str) -> bool {
+    path.starts_with("api/")
+}
+
+/// The path of a request for a declared path: `/api/users/put` or `/user/getToken.json`.
+#[must_use]
+pub fn route(path: &str) -> String {
+    if is_plain(path) { format!("/{path}") } else { format!("/{path}.json") }
+}
 
 /// All calls of a node.
 pub struct Calls {
@@ -13,12 +25,14 @@ pub struct Calls {
 }
 
 impl Calls {
-    /// The reference lists the subjects in this order.
+    /// The reference lists the subjects in this order, but those of plain calls first.
     ///
     /// # Panics
     /// If two calls have the same path.
     #[must_use]
-    pub fn new(subjects: Vec<Subject>) -> Self {
+    pub fn new(mut subjects: Vec<Subject>) -> Self {
+        subjects.sort_by_key(|(_, calls)| !calls.iter().any(Call::is_plain));
+
         let mut by_path = HashMap::new();
         for call in subjects.iter().flat_map(|(_, calls)| calls) {
             for path in call.paths {
@@ -34,12 +48,14 @@ impl Calls {
         &self.subjects
     }
 
-    /// Finds the call of a path, and the format that its extension requests. Repeated slashes count as one.
+    /// Finds the call of a path, and the format of its response. Repeated slashes count as one.
     /// Paths are case-sensitive.
     #[must_use]
     pub fn find(&self, path: &str) -> (Format, Option<(&'static str, &Call)>) {
         let path = collapse(path);
-        let (name, format) = if let Some(name) = path.strip_suffix(".json") {
+        let (name, format) = if path.strip_prefix('/').is_some_and(is_plain) {
+            (&*path, Format::Plain)
+        } else if let Some(name) = path.strip_suffix(".json") {
             (name, Format::Json)
         } else if let Some(name) = path.strip_suffix(".xml") {
             (name, Format::Xml)

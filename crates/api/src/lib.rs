@@ -13,6 +13,7 @@ mod hosted;
 mod ignored;
 pub mod message_logs;
 mod messages;
+mod plain;
 mod rooms;
 mod settings;
 mod shapes;

@@ -19,6 +19,19 @@ macro_rules! subjects {
     };
 }
 
+/// The plain calls.
+#[must_use]
+pub fn plain(services: &Arc<Services>) -> Vec<Subject> {
+    subjects! { services
+        "Users" {
+            plain::users: Put, Ban, Unban, SignOut, Erase, Unread;
+        }
+        "Chatrooms" {
+            plain::rooms: Put, Remove;
+        }
+    }
+}
+
 /// Users, bans and blocks.
 #[must_use]
 pub fn of_users(services: &Arc<Services>) -> Vec<Subject> {

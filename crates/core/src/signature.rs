@@ -25,8 +25,10 @@ pub enum Purpose {
     UploadPart,
     /// The values of a sign-in with OpenID Connect.
     Oidc,
+    /// The proofs of calls. The signature of an empty text is their key, and is never sent.
+    CallProof,
     /// A webhook request. Standard Webhooks allows no prefix. The signed text still differs from those with a
-    /// prefix: it begins with the id of the event, and no id begins with `hongyan-`.
+    /// prefix: it begins with the id of the event, and no id begins with `hongyan`.
     Webhook,
     /// A token that a back end has signed. JWS allows no prefix. The signed text has one dot, which tells it
     /// from that of a webhook, which has at least two.
@@ -42,6 +44,7 @@ impl Purpose {
             Self::FileKey => "hongyan-key\0",
             Self::UploadPart => "hongyan-part\0",
             Self::Oidc => "hongyan-oidc\0",
+            Self::CallProof => "hongyan call proof",
             Self::Webhook | Self::Jwt => "",
         }
     }

@@ -17,7 +17,7 @@ use axum::{
     body::Body,
     http::{Request, StatusCode, header},
 };
-use hongyan_api_framework::{auth, call::Call as ApiCall};
+use hongyan_api_framework::{call::Call as ApiCall, proof, routes};
 use hongyan_http_server::public::Caller;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -35,15 +35,16 @@ impl Call {
     /// Signs and makes a call of the server API. Returns the status and the body of its response.
     async fn request(&self, path: &str, media_type: &str, body: String) -> Result<(StatusCode, String)> {
         let app = self.settings()?;
-        let nonce = "console";
-        let timestamp = self.hub.now().millis().to_string();
+        let route = routes::route(path);
+        let target = proof::Target { method: "POST", route: &route, query: "", app: &app.key };
+        let nonce = self.hub.new_id().to_string();
+        let proof = proof::sign(&app.secret, target, self.hub.now(), &nonce, body.as_bytes());
+
         let address = self.by.actor.address.unwrap_or(Ipv4Addr::LOCALHOST.into());
-        let request = Request::post(format!("/{path}.json"))
+        let request = Request::post(route)
             .header(header::CONTENT_TYPE, media_type)
             .header("app-key", &app.key)
-            .header("nonce", nonce)
-            .header("signature", hex::encode(auth::signature(&app.secret, nonce, &timestamp)))
-            .header("timestamp", timestamp)
+            .header(proof::HEADER, proof)
             .extension(Caller { address, base: self.address() })
             .body(Body::from(body))
             .map_err(|error| Code::Failed.because(error))?;
@@ -67,12 +68,15 @@ impl Call {
 fn fields(status: StatusCode, body: &str) -> Result<Value> {
     let fields: Value = serde_json::from_str(body).unwrap_or_default();
     let code = match status {
-        StatusCode::OK if fields["code"] == 200 => return Ok(fields),
+        // The response of a plain call has no `code`.
+        StatusCode::OK if fields.get("code").is_none_or(|code| *code == 200) => return Ok(fields),
         StatusCode::BAD_REQUEST => Code::Invalid,
-        StatusCode::TOO_MANY_REQUESTS | StatusCode::INTERNAL_SERVER_ERROR => Code::Busy,
+        StatusCode::TOO_MANY_REQUESTS
+        | StatusCode::INTERNAL_SERVER_ERROR
+        | StatusCode::SERVICE_UNAVAILABLE => Code::Busy,
         _ => Code::Conflict,
     };
-    Err(code.because(fields["errorMessage"].as_str().unwrap_or(body)))
+    Err(code.because(fields["errorMessage"].as_str().or(fields["message"].as_str()).unwrap_or(body)))
 }
 
 /// All calls of the server API, by subject.
@@ -164,8 +168,11 @@ pub(super) struct Response {
 
 pub(super) async fn call(call: &Call, trial: Trial) -> Result<Response> {
     let path = trial.path.trim_start_matches('/').trim_end_matches(".json");
-    if call.parts.calls.find(&format!("/{path}.json")).1.is_none() {
+    let Some((_, api_call)) = call.parts.calls.find(&routes::route(path)).1 else {
         return Err(Error::field("path", "is no call of the server API"));
+    };
+    if api_call.is_plain() && !trial.parameters.is_empty() {
+        return Err(Error::field("parameters", "are not accepted by a plain call. Send json"));
     }
     let Encoded { media_type, body, parameters } = match &trial.json {
         Some(text) => Encoded::json(text)?,

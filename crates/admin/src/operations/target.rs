@@ -142,7 +142,13 @@ impl Target {
                     self.0.push((plain.clone(), text(&ids.collect())));
                 }
                 "audience" => self.add_parameters(value),
-                "date" | "tag" | "tag_or" | "owner" | "newowner" => self.0.push((name.clone(), text(value))),
+                // This is a map from ids to roles.
+                "members" if value.is_object() => {
+                    let ids = value.as_object().into_iter().flat_map(|all| all.keys().map(String::as_str));
+                    self.0.push((plain.clone(), text(&ids.collect())));
+                }
+                "date" | "tag" | "tag_or" | "owner" | "newowner" | "user" | "conversation" | "room"
+                | "from" | "to" => self.0.push((name.clone(), text(value))),
                 _ if plain.ends_with("id") || plain.ends_with("ids") => {
                     self.0.push((name.clone(), text(value)));
                 }

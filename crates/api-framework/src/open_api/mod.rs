@@ -7,20 +7,22 @@ mod requests;
 mod schemas;
 
 use super::{
-    auth::HEADERS,
+    auth,
     call::Call,
-    error::{Code, Numbers},
-    routes::Calls,
+    error::{Code, Kind, Numbers},
+    proof,
+    routes::{Calls, route},
     shape::{Described as _, Member, shapes},
 };
 use schemas::Schemas;
 use serde_json::{Map, Value, json};
 use std::collections::BTreeMap;
 
-const INTRODUCTION: &str = "Your back end uses this API to register users, get tokens for them and send \
-    messages. Four headers authenticate each request, see the security schemes. Later versions can add \
-    members to responses, so a client has to ignore those that it does not know. The page `/docs` of a \
-    node also describes other ways to make these calls, such as XML responses.";
+const INTRODUCTION: &str = "Your back end uses the plain calls below `/api/` to manage users, conversations, \
+    messages and chatrooms. Each needs a proof, which your client has to compute for each request: see the \
+    security schemes. The other calls are compatible with RongCloud's, and also accept its four headers. Later \
+    versions can add members to responses, so a client has to ignore those that it does not know. The page \
+    `/docs` of a node also describes other ways to make RongCloud's calls, such as XML responses.";
 
 shapes! {
     /// Why a call has failed.
@@ -32,43 +34,66 @@ shapes! {
         /// For people: which parameter is wrong, and why.
         "errorMessage": String,
     }
+
+    /// Why a plain call has failed.
+    PlainError {
+        /// The kind of error.
+        "error": String,
+        /// For people: which field is wrong, and why.
+        "message": String,
+    }
 }
 
 /// The document for these calls.
 pub(super) fn document(calls: &Calls) -> Value {
     let mut schemas = Schemas::default();
+    let plain_errors = plain_errors(&mut schemas);
     let errors = errors(&mut schemas);
 
     let mut paths = Map::new();
     for (subject, calls) in calls.subjects() {
         for call in calls {
             let mut operation = operation(call, &mut schemas);
-            operation["tags"] = json!([subject]);
-            for status in errors.keys() {
-                let response = format!("#/components/responses/{}", error_name(*status));
-                operation["responses"][status.to_string()] = json!({"$ref": response});
+            let possible_errors = if call.is_plain() {
+                // Generators make a class of each tag, and both dialects have subjects such as "Users".
+                operation["tags"] = json!([format!("Plain {}", subject.to_lowercase())]);
+                operation["security"] = json!([requirement(&proof::HEADERS)]);
+                &plain_errors
+            } else {
+                operation["tags"] = json!([subject]);
+                &errors
+            };
+            for ErrorResponse { status, name, .. } in possible_errors {
+                operation["responses"][status.to_string()] =
+                    json!({"$ref": format!("#/components/responses/{name}")});
             }
             for path in call.paths {
                 operation["operationId"] = path.replace('/', "_").into();
-                paths.insert(format!("/{path}.json"), json!({"post": operation}));
+                paths.insert(route(path), json!({"post": operation}));
             }
         }
     }
 
     let scheme =
         |(name, doc)| (name, json!({"type": "apiKey", "in": "header", "name": name, "description": doc}));
-    let error_responses = errors.into_iter().map(|(status, response)| (error_name(status), response));
+    let schemes = proof::HEADERS.into_iter().chain(auth::HEADERS).map(scheme);
+    let error_responses = plain_errors.into_iter().chain(errors).map(|error| (error.name, error.response));
     json!({
         "openapi": "3.1.0",
         "info": {"title": "Hongyan server API", "version": env!("CARGO_PKG_VERSION"), "description": INTRODUCTION},
-        "security": [Value::from_iter(HEADERS.map(|(name, _)| (name, json!([]))))],
+        "security": [requirement(&auth::HEADERS), requirement(&proof::HEADERS)],
         "paths": paths,
         "components": {
-            "securitySchemes": Value::from_iter(HEADERS.map(scheme)),
+            "securitySchemes": schemes.collect::<Value>(),
             "responses": error_responses.collect::<Value>(),
             "schemas": schemas.into_named(),
         },
     })
+}
+
+/// Says that a request needs all of these headers.
+fn requirement(headers: &[(&str, &str)]) -> Value {
+    headers.iter().map(|(name, _)| (*name, json!([]))).collect()
 }
 
 /// The description of a call, with its request and its successful response.
@@ -85,16 +110,37 @@ fn operation(call: &Call, schemas: &mut Schemas) -> Value {
 
 fn success(call: &Call, schemas: &mut Schemas) -> Value {
     let own = (call.response)();
-    let name = if own.is_empty() { "Success".into() } else { class_name(call, "Response") };
-    let members = [vec![Member::new::<i64>("code", "200 if the call has succeeded.")], own].concat();
+    let (name, members) = if call.is_plain() {
+        (class_name(call, "Response"), own)
+    } else {
+        let name = if own.is_empty() { "Success".into() } else { class_name(call, "Response") };
+        (name, [vec![Member::new::<i64>("code", "200 if the call has succeeded.")], own].concat())
+    };
 
     let schema = schemas.add_object(&name, "", &members);
     let example: Value = serde_json::from_str(&call.full_example()).unwrap_or_default();
     json!({"description": "Success", "content": {"application/json": {"schema": schema, "example": example}}})
 }
 
-/// The response for each HTTP status of an error. It lists the codes that have this status.
-fn errors(schemas: &mut Schemas) -> BTreeMap<u16, Value> {
+/// The response for an HTTP status of an error. Operations refer to it by its name.
+struct ErrorResponse {
+    status: u16,
+    name: String,
+    response: Value,
+}
+
+fn plain_errors(schemas: &mut Schemas) -> Vec<ErrorResponse> {
+    let content = json!({"application/json": {"schema": schemas.describe(PlainError::SHAPE)}});
+    let describe = |kind: Kind| ErrorResponse {
+        status: kind.status(),
+        name: format!("PlainError{}", kind.status()),
+        response: json!({"description": format!("`{}`: {}", kind.name(), kind.meaning()), "content": content}),
+    };
+    Kind::ALL.map(describe).into()
+}
+
+/// The errors of RongCloud's calls. Each response lists the codes that have its status.
+fn errors(schemas: &mut Schemas) -> Vec<ErrorResponse> {
     let mut meanings = BTreeMap::<u16, Vec<String>>::new();
     for code in Code::all() {
         let Numbers { number, status, .. } = code.numbers();
@@ -105,12 +151,12 @@ fn errors(schemas: &mut Schemas) -> BTreeMap<u16, Value> {
     meanings.remove(&200);
 
     let content = json!({"application/json": {"schema": schemas.describe(Error::SHAPE)}});
-    let response = |lines: Vec<String>| json!({"description": lines.join("\n"), "content": content});
-    meanings.into_iter().map(|(status, lines)| (status, response(lines))).collect()
-}
-
-fn error_name(status: u16) -> String {
-    format!("Error{status}")
+    let describe = |(status, lines): (u16, Vec<String>)| ErrorResponse {
+        status,
+        name: format!("Error{status}"),
+        response: json!({"description": lines.join("\n"), "content": content}),
+    };
+    meanings.into_iter().map(describe).collect()
 }
 
 /// The name of a class in generated clients, such as `UserGetTokenResponse` for `user/getToken`.

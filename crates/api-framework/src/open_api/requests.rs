@@ -14,34 +14,36 @@ use serde_json::{Value, json};
 pub(super) fn describe(call: &Call, schemas: &mut Schemas) -> Value {
     let parameters = call.describe();
     if call.takes_file {
-        return upload(&parameters, schemas);
+        return upload(call, &parameters, schemas);
     }
     if parameters.is_empty() {
         return json!({});
     }
 
-    let form = body(&parameters, |parameter| in_form(parameter, schemas));
     let mut object = body(&parameters, |parameter| in_json(parameter, schemas));
     // Code generators name a class after the title. Without one, calls with equal parameters would share a
     // class that is named after the first of them.
     object["title"] = class_name(call, "Request").into();
 
-    json!({"requestBody": {
-        "required": parameters.iter().any(|parameter| parameter.required),
-        "content": {
+    let content = if call.is_plain() {
+        object["additionalProperties"] = false.into();
+        json!({"application/json": {"schema": object}})
+    } else {
+        let form = body(&parameters, |parameter| in_form(parameter, schemas));
+        json!({
             "application/json": {"schema": object},
             "application/x-www-form-urlencoded": {"schema": form},
             "multipart/form-data": {"schema": form},
-        },
-    }})
+        })
+    };
+    json!({"requestBody": {"required": parameters.iter().any(|parameter| parameter.required), "content": content}})
 }
 
-/// Describes the request of a call that takes a file: the parameters are in the query, and the body is a
-/// multipart form.
+/// Describes the request of a call that takes a file. The parameters are in the query.
 ///
-/// The node also accepts any other body, and takes it for the file itself. The document omits that, so that
-/// no generated client can send its parameters in place of the file.
-fn upload(parameters: &[ParameterDoc], schemas: &mut Schemas) -> Value {
+/// For a plain call, the body is the file. RongCloud's dialect accepts that too, but the document has only its
+/// multipart form, so that no generated client can send its parameters in place of the file.
+fn upload(call: &Call, parameters: &[ParameterDoc], schemas: &mut Schemas) -> Value {
     let in_query = |parameter: &ParameterDoc| {
         json!({
             "name": parameter.name,
@@ -52,10 +54,15 @@ fn upload(parameters: &[ParameterDoc], schemas: &mut Schemas) -> Value {
         })
     };
     let file = json!({"type": "string", "format": "binary", "description": "The file."});
-    let form = json!({"type": "object", "required": ["file"], "properties": {"file": file}});
+    let content = if call.is_plain() {
+        json!({"application/octet-stream": {"schema": file}})
+    } else {
+        let form = json!({"type": "object", "required": ["file"], "properties": {"file": file}});
+        json!({"multipart/form-data": {"schema": form}})
+    };
     json!({
         "parameters": parameters.iter().map(in_query).collect::<Value>(),
-        "requestBody": {"required": true, "content": {"multipart/form-data": {"schema": form}}},
+        "requestBody": {"required": true, "content": content},
     })
 }
 
@@ -79,6 +86,7 @@ fn in_form(parameter: &ParameterDoc, schemas: &mut Schemas) -> Value {
 
 /// The schema of a parameter in a JSON body.
 fn in_json(parameter: &ParameterDoc, schemas: &mut Schemas) -> Value {
+    let part = |schema| ParameterDoc { doc: "", schema, ..*parameter };
     let schema = match parameter.schema {
         Schema::Text(max) => {
             // JSON Schema counts characters, so it cannot express this limit exactly.
@@ -91,6 +99,14 @@ fn in_json(parameter: &ParameterDoc, schemas: &mut Schemas) -> Value {
             json!({"type": "integer", "format": "int64", "minimum": min, "maximum": max})
         }
         Schema::OneOf(numbers) => json!({"type": "integer", "enum": numbers}),
+        Schema::Flag => json!({"type": "boolean"}),
+        Schema::Word(words) => json!({"type": "string", "enum": words}),
+        Schema::Nullable(inner) => json!({"anyOf": [in_json(&part(inner()), schemas), {"type": "null"}]}),
+        Schema::ById(value, max) => {
+            let value = in_json(&part(value()), schemas);
+            json!({"type": "object", "additionalProperties": value, "maxProperties": max})
+        }
+        Schema::AnyObject => json!({"type": "object", "additionalProperties": true}),
         Schema::Map => json!({"type": "object", "additionalProperties": {"type": "string"}}),
         Schema::Object(shape, _) => schemas.describe(shape),
         Schema::Objects(shape, max) => list(parameter, schemas.describe(shape), max),

@@ -92,6 +92,14 @@ impl<'a> Params<'a> {
         Ok(values)
     }
 
+    /// The JSON text of the field with exactly this name.
+    pub(crate) fn json(&self, name: &str) -> Option<&'a str> {
+        self.fields.iter().find_map(|(field, value)| match *value {
+            Value::Json(raw) if field == name => Some(raw.get()),
+            Value::Json(_) | Value::Text(_) | Value::NotUtf8 => None,
+        })
+    }
+
     /// Whether a parameter is given as a JSON list.
     #[must_use]
     pub fn is_list(&self, name: &str) -> bool {

@@ -37,29 +37,49 @@ call! {
 
 impl Counts {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        let before = match self.token {
+        let page = Page::read(&context, self.user, "pageToken", self.token).await?;
+
+        let conversations: Vec<_> = page.conversations.iter().map(describe).collect();
+        let fields = Fields::none().with("total", page.total).with("conversations", conversations);
+        Ok(match page.next {
+            Some(next) => fields.with("pageToken", next),
+            None => fields,
+        })
+    }
+}
+
+/// A page of a user's conversations with unread messages.
+pub(crate) struct Page {
+    /// The unread messages in all conversations that are not muted.
+    pub total: usize,
+    pub conversations: Vec<Listed>,
+    pub next: Option<String>,
+}
+
+impl Page {
+    /// * `after`: `next` of the previous page, from the parameter with the name `parameter`.
+    pub async fn read(
+        context: &Context,
+        user: UserKey,
+        parameter: &str,
+        after: Option<MessageUid>,
+    ) -> Result<Self, ApiError> {
+        let before = match after {
             None => MessageId::MAX,
             Some(MessageUid(Some(id))) => id,
             Some(MessageUid(None)) => {
-                return Err(ApiError::parameter("pageToken", "is not that of an earlier page"));
+                return Err(ApiError::parameter(parameter, "is not that of an earlier page"));
             }
         };
 
         let request = ListRequest { before, limit: PAGE, bytes: PAGE_BYTES, preview: true };
         let read = context.hub.read(move |view| {
-            let total = read::unmuted_unread(view, &self.user)?;
-            let page = read::conversation_page(view, &self.user, request, &mut None)?;
-            Ok((total, page))
+            let total = read::unmuted_unread(view, &user)?.count;
+            let page = read::conversation_page(view, &user, request, &mut None)?;
+            let conversations = page.listed.into_iter().filter(|listed| listed.unread > 0).collect();
+            Ok(Self { total, conversations, next: page.next.map(|next| next.to_string()) })
         });
-        let (total, page) = read.await?;
-
-        let conversations: Vec<_> =
-            page.listed.iter().filter(|listed| listed.unread > 0).map(describe).collect();
-        let fields = Fields::none().with("total", total.count).with("conversations", conversations);
-        Ok(match page.next {
-            Some(next) => fields.with("pageToken", next.to_string()),
-            None => fields,
-        })
+        Ok(read.await?)
     }
 }
 

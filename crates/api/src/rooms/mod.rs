@@ -245,7 +245,7 @@ impl Close {
 }
 
 impl Context {
-    async fn close_room(&self, room: &GroupKey) -> Outcome {
+    pub(crate) async fn close_room(&self, room: &GroupKey) -> Outcome {
         self.retry(|| self.hub.end_group(room)).await?;
         Ok(Fields::none())
     }

@@ -76,19 +76,17 @@ enum State {
 
 impl Context {
     /// Fails if a user is deactivated or removed.
-    pub(crate) async fn check_active(&self, user: &UserKey) -> Result<(), ApiError> {
+    pub(crate) async fn check_active(&self, parameter: &str, user: &UserKey) -> Result<(), ApiError> {
         let user = user.clone();
         let account = self.hub.read(move |view| Account::read(view, &user)).await?;
-        if account.is_deactivated {
-            return Err(ApiError::parameter("userId", "is deactivated. Call user/reactivate first"));
-        }
-        if account.is_removed {
-            return Err(ApiError::parameter(
-                "userId",
-                "was removed by an operator. See: hongyan user restore",
-            ));
-        }
-        Ok(())
+        let what = if account.is_deactivated {
+            "is deactivated. Call user/reactivate first"
+        } else if account.is_removed {
+            "was removed by an operator. See: hongyan user restore"
+        } else {
+            return Ok(());
+        };
+        Err(ApiError::conflict(format!("{parameter} {what}.")))
     }
 
     async fn set_state(&self, users: &BTreeSet<UserKey>, state: State) -> Outcome {

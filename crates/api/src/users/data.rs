@@ -63,7 +63,13 @@ call! {
 
 impl Erase {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        context.retry(|| context.services.erasure.erase(std::slice::from_ref(&self.user))).await?;
+        context.erase_user(&self.user).await
+    }
+}
+
+impl Context {
+    pub(crate) async fn erase_user(&self, user: &UserKey) -> Outcome {
+        self.retry(|| self.services.erasure.erase(std::slice::from_ref(user))).await?;
         Ok(Fields::none())
     }
 }

@@ -47,7 +47,7 @@ call! {
 
 impl GetToken {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        context.check_active(&self.user).await?;
+        context.check_active("userId", &self.user).await?;
         let portrait = self.portrait.map(|portrait| portrait.0);
         context.hub.register(&self.user, Some(self.name.0), portrait).await?;
         let Issue { created, issued } = context.hub.issue_token(&self.user).await?;

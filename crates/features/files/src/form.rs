@@ -81,6 +81,13 @@ impl Files {
         };
         if received.is_err() {
             source::discard(request, &mut body).await;
+            return received;
+        }
+
+        // A form can end before its body does. Only the end of the body shows whether it fits the call's proof.
+        let mut rest = source::processed(request, &mut body);
+        while let Some(chunk) = rest.next().await {
+            chunk?;
         }
         received
     }

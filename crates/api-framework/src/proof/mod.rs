@@ -1,0 +1,220 @@
+//! Authentication of calls by the headers `App-Key` and `Hongyan-Proof`.
+//!
+//! A proof is `TIME.NONCE.BODYHASH.MAC`. The MAC covers the method, the route, the query, the app key and the
+//! other three parts, so a proof fits only one request. It can be checked before the body has arrived. A node
+//! accepts a proof once, and only within [`MAX_SKEW`] of its clock. `docs/api.md` is the specification.
+//!
+//! The MAC has a key of its own, which is derived from the app's secret. So no token and no signature of a
+//! webhook is a proof, and no proof is one of those.
+
+mod body;
+mod used;
+
+use super::error::{ApiError, Code};
+use axum::http::{HeaderMap, request::Parts};
+pub(crate) use body::{BodyCheck, BodyHash};
+use hmac::{Hmac, KeyInit as _, Mac as _};
+use hongyan_core::{model::Timestamp, signature::Purpose, time::MINUTE};
+use hongyan_hub::apps::{App, Apps};
+use sha2::Sha256;
+use std::{ops::RangeInclusive, time::Duration};
+use subtle::ConstantTimeEq as _;
+pub(crate) use used::UsedProofs;
+
+/// The name of the header.
+pub const HEADER: &str = "Hongyan-Proof";
+/// The headers that authenticate a call, and their documentation.
+pub(crate) const HEADERS: [(&str, &str); 2] = [
+    super::auth::HEADERS[0],
+    (
+        HEADER,
+        "`TIME.NONCE.BODYHASH.MAC`. `TIME` is in milliseconds since 1970. `NONCE` has 16 to 64 letters, digits, \
+         `-` or `_`. `BODYHASH` is the SHA-256 hash of the body. `MAC` is the HMAC-SHA256 of these lines: the \
+         method, the route, the query, the app key, `TIME`, `NONCE` and `BODYHASH`. Its key is the 32 bytes of \
+         the HMAC-SHA256 of `hongyan call proof` with the app secret. Hashes are in lowercase hexadecimal \
+         digits. A proof is valid for five minutes, and for one request.",
+    ),
+];
+
+/// Largest difference between the time of a proof and the node's clock.
+const MAX_SKEW: Duration = MINUTE.saturating_mul(5);
+const NONCE_LENGTH: RangeInclusive<usize> = 16..=64;
+
+/// The parts of a request that a proof covers, besides the body.
+#[derive(Clone, Copy, Debug)]
+pub struct Target<'a> {
+    /// Such as `POST`.
+    pub method: &'a str,
+    /// The path at the node, such as `/api/users/put`.
+    pub route: &'a str,
+    /// The query as it is sent, without `?`.
+    pub query: &'a str,
+    /// The key of the app.
+    pub app: &'a str,
+}
+
+/// The value of the header for a request with this body.
+#[must_use]
+pub fn sign(secret: &str, target: Target<'_>, time: Timestamp, nonce: &str, body: &[u8]) -> String {
+    let signed = format!("{}.{nonce}.{}", time.millis(), hex::encode(BodyHash::of(body).0));
+    format!("{signed}.{}", hex::encode(mac(secret, target, &signed)))
+}
+
+/// * `signed`: `TIME.NONCE.BODYHASH`.
+fn mac(secret: &str, target: Target<'_>, signed: &str) -> [u8; 32] {
+    let Target { method, route, query, app } = target;
+    let lines: Vec<_> = [method, route, query, app].into_iter().chain(signed.split('.')).collect();
+
+    let key = Purpose::CallProof.sign(secret, "");
+    let hmac = Hmac::<Sha256>::new_from_slice(&key).expect("HMAC keys can have any length");
+    hmac.chain_update(lines.join("\n")).finalize().into_bytes().into()
+}
+
+/// A proof that has the right form. It says nothing until [`Self::admit`] has accepted it.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Proof<'a> {
+    /// The header without the MAC.
+    signed: &'a str,
+    /// When the back end made it, by its own clock.
+    pub time: Timestamp,
+    /// The hash that the body must have.
+    pub body: BodyHash,
+    mac: [u8; 32],
+}
+
+impl<'a> Proof<'a> {
+    /// The proof of a request. `None` if it lacks the header.
+    pub fn of(headers: &'a HeaderMap) -> Result<Option<Self>, ApiError> {
+        let Some(header) = headers.get(HEADER) else { return Ok(None) };
+        let proof = header.to_str().ok().and_then(Self::parse);
+        proof.map(Some).ok_or_else(|| refusal("is not TIME.NONCE.BODYHASH.MAC. See /docs"))
+    }
+
+    fn parse(header: &'a str) -> Option<Self> {
+        let (signed, mac) = header.rsplit_once('.')?;
+        let (time, rest) = signed.split_once('.')?;
+        let (nonce, body) = rest.split_once('.')?;
+
+        let is_nonce_byte = |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'_');
+        let is_nonce = NONCE_LENGTH.contains(&nonce.len()) && nonce.bytes().all(is_nonce_byte);
+        if !is_nonce || !time.bytes().all(|byte| byte.is_ascii_digit()) {
+            return None;
+        }
+
+        let millis = time.parse().ok().filter(|millis| *millis <= Timestamp::MAX.millis())?;
+        Some(Self {
+            signed,
+            time: Timestamp::from_millis(millis),
+            body: BodyHash(hex::FromHex::from_hex(body).ok()?),
+            mac: hex::FromHex::from_hex(mac).ok()?,
+        })
+    }
+
+    /// Returns the app that has made the proof for this request. The caller still has to check the body, and
+    /// that the proof is new.
+    pub fn admit<'b>(&self, request: &Parts, apps: &'b Apps, now: Timestamp) -> Result<&'b App, ApiError> {
+        let key = super::auth::required_header(&request.headers, "App-Key")?;
+        let app = super::auth::known_app(apps, key)?;
+        let target = Target {
+            method: request.method.as_str(),
+            route: request.uri.path(),
+            query: request.uri.query().unwrap_or_default(),
+            app: key,
+        };
+
+        let is_signed_with = |secret: &str| bool::from(self.mac.ct_eq(&mac(secret, target, self.signed)));
+        if !app.secrets().any(|secret| is_signed_with(secret.reveal())) {
+            return Err(refusal("is wrong. Check the app's secret, and that no proxy changes the route"));
+        }
+        if u128::from(self.time.millis().abs_diff(now.millis())) > MAX_SKEW.as_millis() {
+            return Err(refusal(&format!(
+                "has a time that is more than 5 minutes from the node's clock, which shows {} ms since 1970. \
+                 Check both clocks",
+                now.millis()
+            )));
+        }
+        Ok(app)
+    }
+}
+
+/// The error for a request that needs a proof and has none.
+pub(crate) fn missing() -> ApiError {
+    ApiError::new(Code::Signature, format!("the header {HEADER} is missing. See /docs."))
+}
+
+fn refusal(what: &str) -> ApiError {
+    ApiError::new(Code::Signature, format!("the proof {what}."))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use proptest::prelude::*;
+
+    const TARGET: Target<'_> = Target { method: "POST", route: "/api/users/put", query: "", app: "shop" };
+    const NOW: Timestamp = Timestamp::from_millis(1_800_000_000_000);
+
+    fn proof(secret: &str) -> String {
+        sign(secret, TARGET, NOW, "0123456789abcdef", b"{}")
+    }
+
+    fn admit(header: &str, method: &str, uri: &str, key: &str, now: Timestamp) -> Result<(), String> {
+        let request = axum::http::Request::builder().method(method).uri(uri).header("app-key", key);
+        let (request, ()) = request.body(()).unwrap().into_parts();
+        let shop = App { previous: vec![App::new("shop", "old").secret], ..App::new("shop", "new") };
+        let apps = Apps::new([shop, App::new("twin", "new")]).unwrap();
+
+        let proof = Proof::parse(header).ok_or("malformed")?;
+        proof.admit(&request, &apps, now).map(|_| ()).map_err(|error| error.message)
+    }
+
+    #[test]
+    fn a_proof_fits_only_its_request() {
+        let proof = proof("new");
+        assert_eq!(admit(&proof, "POST", "/api/users/put", "shop", NOW), Ok(()));
+        for (method, uri, key) in [
+            ("GET", "/api/users/put", "shop"),
+            ("POST", "/api/users/ban", "shop"),
+            ("POST", "/api/users/put?id=bo", "shop"),
+            ("POST", "/api/users/put", "twin"),
+        ] {
+            assert!(
+                admit(&proof, method, uri, key, NOW).unwrap_err().contains("is wrong"),
+                "{method} {uri} {key}"
+            );
+        }
+    }
+
+    #[test]
+    fn a_replaced_secret_works_while_it_is_valid() {
+        assert_eq!(admit(&proof("old"), "POST", "/api/users/put", "shop", NOW), Ok(()));
+        assert!(admit(&proof("older"), "POST", "/api/users/put", "shop", NOW).is_err());
+    }
+
+    #[test]
+    fn a_proof_is_valid_within_five_minutes_of_the_clock() {
+        let at =
+            |millis| admit(&proof("new"), "POST", "/api/users/put", "shop", Timestamp::from_millis(millis));
+        assert_eq!(at(NOW.millis() - 300_000), Ok(()));
+        assert_eq!(at(NOW.millis() + 300_000), Ok(()));
+        assert!(at(NOW.millis() - 300_001).unwrap_err().contains("clock"));
+        assert!(at(NOW.millis() + 300_001).unwrap_err().contains("clock"));
+    }
+
+    proptest! {
+        #![proptest_config(ProptestConfig {
+            rng_seed: proptest::test_runner::RngSeed::Fixed(1),
+            ..ProptestConfig::default()
+        })]
+
+        #[test]
+        fn a_changed_proof_is_refused(at in 0..160_usize, removed in 0..3_usize, inserted in "[0-9a-g.+ 雁]{0,3}") {
+            let valid = proof("new");
+            let mut changed = valid.clone();
+            changed.replace_range(at..(at + removed).min(valid.len()), &inserted);
+
+            let is_admitted = admit(&changed, "POST", "/api/users/put", "shop", NOW).is_ok();
+            prop_assert_eq!(is_admitted, changed == valid);
+        }
+    }
+}

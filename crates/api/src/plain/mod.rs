@@ -1,0 +1,4 @@
+//! The plain calls. They use the same actions as RongCloud's calls in the other modules.
+
+pub(crate) mod rooms;
+pub(crate) mod users;
