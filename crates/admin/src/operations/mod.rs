@@ -20,6 +20,7 @@ mod rooms;
 mod routes;
 mod table;
 mod target;
+mod usage;
 mod users;
 mod webhooks;
 

@@ -6,7 +6,7 @@
 
 use super::{
     Administrator, Call, access, apps, arguments, calls, cluster, commands, groups, hosted, invitations,
-    messages, nodes, penalties, reports, rooms, users, webhooks,
+    messages, nodes, penalties, reports, rooms, usage, users, webhooks,
 };
 use crate::{answers::to_json, error::Result};
 use futures_util::{FutureExt as _, future::BoxFuture};
@@ -154,6 +154,7 @@ operations! {
     "messages.remove-reaction": Manager, App, Change, messages::remove_reaction;
     "messages.send": Manager, App, Change, messages::send;
     "messages.broadcast": Manager, App, Change, messages::broadcast;
+    "usage.get": Anybody, App, Read, usage::get;
     "apps.show": Anybody, App, Read, apps::show;
     "apps.secrets": Manager, App, Read, apps::secrets;
     "apps.create": Owner, Node, Itself, apps::create;
