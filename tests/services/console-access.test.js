@@ -65,6 +65,7 @@ const OPERATIONS = [
   ['messages.recall', MANAGERS, ({ app, message }) => ({ app, ...message })],
   ['messages.send', MANAGERS, ({ app, user, other }) => ({ app, from: other, to: [user], text: 'HIDDEN-notice' })],
   ['messages.broadcast', MANAGERS, ({ app, other }) => ({ app, from: other, text: 'HIDDEN-broadcast' })],
+  ['usage.get', ANYBODY, ({ app }) => ({ app, month: '2027-01' })],
   ['words.list', ANYBODY, ({ app }) => ({ app })],
   ['words.add', MANAGERS, ({ app, word }) => ({ app, words: [{ word: `new${word}` }] })],
   ['words.remove', MANAGERS, ({ app, word }) => ({ app, words: [word] })],
