@@ -29,6 +29,9 @@ pub fn plain(services: &Arc<Services>) -> Vec<Subject> {
         "Chatrooms" {
             plain::rooms: Put, Remove;
         }
+        "Usage" {
+            plain::usage: Get;
+        }
     }
 }
 

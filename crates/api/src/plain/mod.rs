@@ -1,4 +1,5 @@
 //! The plain calls. They use the same actions as RongCloud's calls in the other modules.
 
 pub(crate) mod rooms;
+pub(crate) mod usage;
 pub(crate) mod users;
