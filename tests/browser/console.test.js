@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { after, before, describe } from 'node:test';
 import { ulid } from '../../sdk/js/ulid.js';
+import { Endpoint } from '../services/support/console.js';
 import { apiUpload } from '../services/support/files.js';
 import { open } from '../support/frame-client.js';
 import { publishText } from '../support/server-api.js';
@@ -247,6 +248,8 @@ describe('the console', () => {
     await admin.inspect('console-reported-picture-phone');
     await admin.press('Show the context');
     await admin.page.getByRole('dialog').getByText('Look at <b>this</b>').waitFor();
+    await admin.page.getByRole('dialog').getByRole('button', { name: 'Show the picture' }).click();
+    await admin.page.getByRole('dialog').getByRole('img', { name: 'The reported picture' }).waitFor();
     await admin.inspect('console-context');
     await admin.confirm('Around the reported message', 'Close');
     await admin.page.setViewportSize(DESK.viewport);
@@ -331,7 +334,7 @@ describe('the console', () => {
     await admin.press('Add words');
     await dialog.locator('textarea').fill(`\n${words.join(',\n')}、🎰`);
     await save();
-    await dialog.getByText('Line 121: “word219” is only a part of it').waitFor();
+    await dialog.getByText('Line 121: “word219” is only a part of its line').waitFor();
     await dialog.getByLabel('Split lines').check();
     await save();
     await dialog.getByText('Line 121: “🎰” has no letter').waitFor();
@@ -352,7 +355,110 @@ describe('the console', () => {
     await dialog.getByText('50 of 120 words are saved. Saving has stopped at “word150” in line 52.').waitFor();
     await admin.confirm('Add words', 'Save');
     assert.deepEqual(await saved(), words);
+    await dialog.getByText('120 added, 0 changed, 1 skipped').waitFor();
+    await dialog.getByRole('row', { name: /121 🎰 .* has no letter/ }).waitFor();
+    await admin.confirm('120 words saved', 'Close');
     await admin.sees('word100');
+  });
+
+  it('a list keeps its pages after an action, which says what it has done', async () => {
+    await admin.press('Show more');
+    await admin.press('Remove: word210');
+    const toast = await watchToasts(admin.page);
+    await admin.confirm('Remove the word “word210”?', 'Remove');
+    await toast('Done: Remove · word210');
+    await admin.sees('119 in total');
+  });
+
+  it('pasted words name what they change, and are undone at once', async () => {
+    const listed = async () => (await demo.server.api('sensitiveword/list', { type: 2 })).words;
+    await demo.server.api('sensitiveword/add', { word: 'Darn', replaceWord: '***' });
+    const original = await listed();
+    const dialog = admin.page.getByRole('dialog');
+    await admin.page.reload();
+    await admin.press('Add words');
+    await dialog.locator('textarea').fill('darn\nheck');
+    await dialog.getByText('stays as it is: Replaced with “***”').waitFor();
+    await admin.page.keyboard.press('Escape');
+    await admin.confirm('Discard your changes?', 'Cancel');
+    await dialog.getByLabel('Also change the effect').check();
+    await dialog.getByText('1 to add, 1 to change').waitFor();
+    await admin.shot('console-words-preview');
+    await admin.confirm('Add words', 'Save');
+    assert.equal((await listed()).find(({ word }) => word === 'darn').replaceWord, '');
+
+    await admin.confirm('2 words saved', 'Undo');
+    assert.deepEqual(await listed(), original);
+  });
+
+  it('unsaved settings outlast a redraw, and are not left without a question', async () => {
+    const name = admin.page.getByLabel('Name of the app');
+    await admin.press('Settings');
+    const oldName = await name.inputValue();
+    await name.fill('Renamed');
+    await admin.page.getByRole('button', { name: '中文' }).click();
+    await admin.page.getByRole('button', { name: 'English' }).click();
+    await admin.sees('Name of the app');
+    await admin.press('Webhooks');
+    await admin.confirm('Discard your changes?', 'Cancel');
+    await admin.press('Save');
+    await admin.page.getByRole('row', { name: `Name of the app ${oldName} Renamed` }).waitFor();
+    await admin.shot('console-settings-changes');
+    await admin.confirm('Change the settings of', 'Cancel');
+
+    await admin.press('Webhooks');
+    await admin.confirm('Discard your changes?', 'Discard');
+    await admin.sees('This app has no webhooks');
+  });
+
+  it('a webhook with a failed event is not shown as working', async (t) => {
+    const endpoint = new Endpoint();
+    await endpoint.start();
+    t.after(() => endpoint.stop());
+    const { 'webhooks.messages': url } = endpoint.settings('messages');
+    await admin.press('Settings');
+    await admin.page.getByLabel('URL for messages', { exact: true }).fill(url);
+    await admin.press('Save');
+    await admin.confirm('Change the settings of', 'Save');
+
+    // A real event is set aside only after several pauses.
+    await admin.page.evaluate(() => {
+      const { fetch } = window;
+      window.fetch = async (address, options) => {
+        if (!address.endsWith('events.list')) return fetch(address, options);
+        window.fetch = fetch;
+        return Response.json({ events: [{ id: 'E1', webhook: 'messages', age: 60, reason: 'HTTP 422' }] });
+      };
+    });
+    await admin.press('Webhooks');
+    await admin.sees('Has failed events');
+    await admin.page.reload();
+    await admin.sees('No errors');
+  });
+
+  it('a public app says how invited people reach each other, and that its calls lack a relay', async () => {
+    await admin.press('Settings');
+    await admin.page.getByLabel('URL for messages', { exact: true }).fill('');
+    await admin.page.getByLabel('Policy', { exact: true }).selectOption('public');
+    await admin.page.locator('[name="calls.enabled"]').selectOption('on');
+    await admin.page.locator('[name="calls.direct"]').selectOption('off');
+    await admin.press('Save');
+    await admin.confirm('Change the settings of', 'Save');
+    await admin.sees('All calls are refused');
+
+    const csv = await admin.invite(
+      ['Staff', 'Email\tName', 'ann@example.com\tAnn', 'bo@example.com\tBo'],
+      '2 to invite',
+    );
+    await admin.sees('1 line was skipped');
+    await admin.sees('enter the full ID in “New chat”, and select “Write anyway”');
+    await admin.shot('console-invited');
+    const ann = await accept(csv, 'ann@example.com');
+    await ann.page.locator('#new').click();
+    await ann.page.locator('dialog[open] input').fill('bo@example.com');
+    await ann.page.getByRole('button', { name: 'Write anyway' }).click();
+    await ann.page.locator('dialog[open]').waitFor({ state: 'detached' });
+    await ann.leave();
   });
 
   it('the page of a user shows the profile and the friends', async () => {

@@ -10,10 +10,11 @@ import { fill, h } from '../view/dom.js';
 import { call, Failure, hasToken, login } from './api.js';
 import { locale, t } from './language.js';
 import { parseRoute, routeAddress } from './model/route.js';
+import { changedForms, keepingChanges } from './parts/changes.js';
 import { closeDialogs } from './parts/dialog.js';
 import { button } from './parts/form.js';
 import { errorNote, heading, note } from './parts/layout.js';
-import { confirmLeaving, hasUnsavedLinks } from './parts/leave.js';
+import { confirmLeaving, hasUnsaved } from './parts/leave.js';
 import { firstRoute, routes } from './routes.js';
 import { entrance, shell } from './view/shell.js';
 import { finishSignIn, signInView } from './view/sign-in.js';
@@ -32,6 +33,8 @@ let link = '';
 let reason;
 /** The route on the screen. */
 let shownRoute = '';
+/** The address of the view on the screen. */
+let shownAddress = '';
 
 async function show() {
   visit.abort();
@@ -44,7 +47,9 @@ async function show() {
 
   const { name, content } = await build(signal);
   if (signal.aborted) return;
-  fill(root, content);
+  if (location.hash === shownAddress) keepingChanges(root, () => fill(root, content));
+  else fill(root, content);
+  shownAddress = location.hash;
   document.documentElement.lang = locale();
   document.title = [...new Set([root.querySelector('h1')?.textContent, t('console')])].join(' · ');
 
@@ -114,12 +119,15 @@ function createView(session, signal) {
     may: (operation) => operation === 'session' || session.operations.includes(operation),
     call: (operation, request) => call(operation, { app, ...request }),
     go(route, others) {
-      if (signal.aborted) return;
-      if (href(route, others) !== location.hash) history.pushState(null, '', href(route, others));
-      show();
+      function open() {
+        if (href(route, others) !== location.hash) history.pushState(null, '', href(route, others));
+        show();
+      }
+      if (!signal.aborted) confirmLeaving(open, changedForms(root));
     },
     refresh() {
-      if (!signal.aborted) confirmLeaving(show);
+      // Forms keep their changes.
+      if (!signal.aborted) confirmLeaving(show, []);
     },
   };
 }
@@ -159,15 +167,17 @@ function followTheme() {
 
 followTheme();
 addEventListener('hashchange', ({ oldURL }) => {
-  closeDialogs();
-  // These links are invitations, which the view shows only once.
-  if (!hasUnsavedLinks()) {
+  if (!hasUnsaved()) {
+    closeDialogs();
     show();
     return;
   }
   // This event cannot be cancelled. Restore the old URL, and go back to the new one if the administrator confirms.
   history.pushState(null, '', oldURL);
   confirmLeaving(() => history.back());
+});
+addEventListener('beforeunload', (event) => {
+  if (hasUnsaved()) event.preventDefault();
 });
 login.addEventListener('expired', () => {
   closeDialogs();

@@ -34,7 +34,7 @@
  * @property {boolean} isAddressConfigured
  * @property {boolean} canFindUsers whether people can find each other by name
  * @property {string} [consoleAddress]
- * @property {{key: string, name: string, disabled: boolean, hasUsers: boolean}[]} apps
+ * @property {{key: string, name: string, disabled: boolean, hasUsers: boolean, hidesStrangers: boolean}[]} apps
  */
 
 /**
@@ -132,7 +132,7 @@
 
 /**
  * @typedef {MessageCopy & Reports} Case a message and its reports
- * @typedef {Message & {name: string, content: string}} ContextMessage
+ * @typedef {Message & {name: string, content: string, files: string[]}} ContextMessage
  * @typedef {{name: string, portraitUri: string, file: string | null, profile?: Profile}} Appearance
  * @typedef {{id: string, user: {id: string, name: string}, copies: Appearance[]} & Reports} PersonCase
  */
@@ -195,7 +195,8 @@
  *   'messages.why': Why,
  *   'messages.content': PushTexts & {content: string, edited?: number, reactions?: Reaction[]},
  *   'usage.get': {days: UsageDay[], total: Figures},
- *   'apps.show': {key: string, isStored: boolean, settings: Setting[], webhooks: Webhook[], warnings?: string[]},
+ *   'apps.show': {key: string, isStored: boolean, settings: Setting[], webhooks: Webhook[], warnings?: string[],
+ *     lacksRelay: boolean},
  *   'apps.secrets': {secret: string, settings: Setting[]},
  *   'apps.create': {key: string, secret: string},
  *   'apps.set': {unreachable?: string[]},

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { toCsv } from '../console/model/csv.js';
 import { inParts, parseIds, parsePeople, parseWords } from '../console/model/lists.js';
+import { planWords } from '../console/model/words.js';
 
 const RUNS = 300;
 
@@ -57,6 +58,30 @@ test('the titles of a staff list are known, and first and last names are joined'
     '9|Bo',
   ]);
   assert.deepEqual(people('First name\tLast name\tEmail\nAnn\tLee\tann@x.org'), ['title', 'ann@x.org|Ann Lee']);
+});
+
+test('lines above the title row, repeated titles and a total are no people', () => {
+  const table = 'Email *\tFirst name\tLast name\nann@x.org\tAnn\tLee\n';
+  const ann = 'ann@x.org|Ann Lee';
+  assert.deepEqual(people(`Staff, January\t\t\n\t\t\nDate:\t2027-01-09\n${table}`), ['above', 'above', 'title', ann]);
+  assert.deepEqual(people(`${table}Sales\t\t\nName\tEmail\nBo\tbo@x.org\nTotal\t2`), [
+    ...['title', ann, 'invalid'],
+    ...['title', 'bo@x.org|Bo', 'total'],
+  ]);
+  assert.deepEqual(people('一月入职名单\n工号\t姓名\n7\t张三\n合计\t1'), ['above', 'title', '7|张三', 'total']);
+  assert.deepEqual(people('Guests\nEmail\t\nann@x.org\t'), ['above', 'title', 'ann@x.org|']);
+});
+
+test('an id that resembles a title is a person', () => {
+  assert.deepEqual(people('ann\nuser\nmail, Postmaster\nbo'), ['ann|', 'user|', 'mail|Postmaster', 'bo|']);
+});
+
+test('a table without ids invites nobody, and says why', () => {
+  assert.deepEqual(people('Staff\nFirst name\tLast name\nAnn\tLee'), ['above', 'title', 'columns']);
+});
+
+test('a cell can have line breaks, and the separators that the title row does not use', () => {
+  assert.deepEqual(people('Name;Note;ID\nLee, Ann;"first\nsecond";ann\nBo;;bo'), ['title', 'ann|Lee, Ann', 'bo|Bo']);
 });
 
 test('duplicates and invalid ids are marked', () => {
@@ -161,7 +186,7 @@ test('the words of a list are read without its separators, quotes and brackets',
 });
 
 test('punctuation that belongs to a word stays', () => {
-  const literal = ["don't", "'tis", 'a$$', 's.o.b.', '[微笑]', '#tag', 'c:\\new', '69', 'x', '㊙', '𠮷'.repeat(32)];
+  const literal = ["don't", "'tis", 'a$$', 's.o.b.', '[微笑]', '#tag', 'c:\\new', '69', '㊙', '𠮷'.repeat(32)];
   assert.deepEqual(words(literal.join('\n')), literal);
   assert.deepEqual(words('"你好，加我", "1,000", "7", \'don\'t\''), ['你好，加我', '1,000', '7', "don't"]);
 });
@@ -172,6 +197,23 @@ test('each word that the server would refuse, or that is part of another format,
     ...['ok', '3: long', '4: symbols', '5: symbols', '6: symbols', '7: control', '8: control'],
     ...['9: syntax', '10: syntax', '11: syntax', 'poker', '12: fragment'],
   ]);
+});
+
+test('a single letter and the title of a column are words only in quotes', () => {
+  assert.deepEqual(words('Word\nA\napple\nБ\nc*\n赌\n"x"'), [
+    ...['1: title', '2: fragment', 'apple', '4: fragment', '5: fragment'],
+    ...['赌', 'x'],
+  ]);
+});
+
+test('a pasted list changes a listed word, in any spelling, only on request', () => {
+  const listed = [{ word: 'Straße', replacement: '***' }, { word: 'casino' }];
+  const effects = (options) =>
+    planWords(parseWords('ＳＴＲＡＳＳＥ\ncasino\nnew\nNEW\nA'), listed, options).map(({ effect }) => effect);
+  const rest = ['add', 'duplicate', 'invalid'];
+  assert.deepEqual(effects({ replacement: '', mayChange: false }), ['keep', 'same', ...rest]);
+  assert.deepEqual(effects({ replacement: '', mayChange: true }), ['change', 'same', ...rest]);
+  assert.deepEqual(effects({ replacement: '***', mayChange: true }), ['same', 'change', ...rest]);
 });
 
 test('a list of ids is read in the same way, but an id can have a bar', () => {

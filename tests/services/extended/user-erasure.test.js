@@ -78,6 +78,20 @@ describe('an erasure', { concurrency: true }, () => {
     );
   });
 
+  test("removes the failed events of the user's messages, but not of those to the user", async (t) => {
+    const { node, receiver, users } = await start(t, { hooks: ['messages'] });
+    receiver.answer = () => 422;
+    const setAside = () => node.metric('hongyan_webhook_events_set_aside');
+    await (await users.connect(node, 'gone')).send(text('erased', 'kept'));
+    await (await users.connect(node, 'kept')).send(text('stays', 'gone'));
+    await until(async () => (await setAside()) === 2);
+
+    await node.backend.call('user/erase', { userId: 'gone' });
+    await until(async () => (await setAside()) === 1);
+    receiver.answer = () => 200;
+    await succeeds(node, 'webhooks', 'retry');
+  });
+
   test('holds for a retry that follows it at once', async (t) => {
     const { node, receiver, users } = await start(t, { hooks: ['presence'] });
     receiver.answer = ({ event }) => (event.userid === 'gone' ? 422 : 200);

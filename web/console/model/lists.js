@@ -2,7 +2,7 @@
  * Reads lists that people type or paste.
  *
  * There are two readers. `entriesOf` reads plain lists of ids or words. `parsePeople` reads people with ids and names:
- * by columns if the first line has titles, and otherwise by guessing the form of each line.
+ * by columns if a line has their titles, and otherwise by guessing the form of each line.
  */
 
 /**
@@ -10,14 +10,15 @@
  * @property {number} line from 1
  * @property {string} id
  * @property {string} name may be empty
- * @property {'title' | 'duplicate' | 'invalid'} [skip] the reason why this line is skipped
+ * @property {'title' | 'above' | 'total' | 'columns' | 'duplicate' | 'invalid'} [skip] the reason why this line is skipped
  */
 
 /**
  * @typedef {object} Entry a word or an id of a list
  * @property {number} line from 1
  * @property {string} text
- * @property {'syntax' | 'split' | 'fragment' | 'long' | 'control' | 'symbols' | 'id'} [problem] why it cannot be used
+ * @property {'syntax' | 'split' | 'fragment' | 'title' | 'long' | 'control' | 'symbols' | 'id'} [problem]
+ *   why it cannot be used
  */
 
 /** In characters. It also applies to a replacement. */
@@ -34,14 +35,23 @@ const DECORATION = new RegExp(
 const SYNTAX = /^["“「]|["”」]$|":|^[[{][^\]}]*$|^[^[{]*[\]}]$|[[{]$/u;
 /** Such as the parts of `1,000`, or a column with a category. As a word, it would match most messages. */
 const FRAGMENT = /^(?:\d{1,3}|[a-z])$/iu;
-/** The titles of a spreadsheet's columns, in English and Chinese. */
+/** Such as a heading of an alphabetical list. */
+const SINGLE_LETTER = /^\*?\p{LC}\*?$/u;
+const WORD_TITLE = /^(?:(?:(?:sensitive|banned|blocked|bad) |key)?words?|敏感词|违禁词|屏蔽词|关键词)$/iu;
+/** The lines after its first that a cell in quotes can have. */
+const MAX_CELL_LINES = 20;
+/** Begins the last row of many spreadsheets. */
+const TOTAL = /^(?:total|合计|总计)(?:$|[:：]| \d)/iu;
+/** Titles that can also be the id of a person. */
+const AMBIGUOUS_TITLE = /^(?:user|login|account)$/iu;
+/** The titles of a spreadsheet's columns. */
 const ID_TITLE =
   /^(?:id|user|user[ _]?name|login|account|(?:user|login|account|employee|staff|member)[ _-]?(?:id|no\.?|number)|账号|帐号|用户名|工号|编号|(?:用户|员工|成员|人员) ?(?:id|编号|工号|账号))$/iu;
-const MAIL_TITLE = /^(?:(?:work )?(?:e-?)?mail(?:[ _]address)?|(?:电子|企业|员工|工作)?邮箱(?:地址)?)$/iu;
+const MAIL_TITLE = /^(?:(?:work )?(?:e-?)?mail(?:[ _-]ad+resse?)?|(?:电子|企业|员工|工作)?邮箱(?:地址)?)$/iu;
 const NAME_TITLE =
   /^(?:(?:(?:full|display|employee|staff|member)[ _]?)?name|(?:用户|员工|成员|人员)?姓名|名字|名称|昵称)$/iu;
-const FIRST_NAME_TITLE = /^(?:(?:first|given)[ _]?name|名)$/iu;
-const LAST_NAME_TITLE = /^(?:(?:last|family|sur)[ _]?name|姓|姓氏)$/iu;
+const FIRST_NAME_TITLE = /^(?:(?:first|given)[ _]?name|vorname|名)$/iu;
+const LAST_NAME_TITLE = /^(?:(?:last|family|sur)[ _]?name|nachname|姓|姓氏)$/iu;
 const MAIL = /^[^\s@<>]+@[^\s@<>]+$/u;
 /** Such as `Ann Lee <ann@example.com>`. */
 const NAMED_MAIL = /^([^<>]*)<([^\s@<>]+@[^\s@<>]+)>$/u;
@@ -60,9 +70,11 @@ export function inParts(items, size) {
   return Array.from({ length: Math.ceil(items.length / size) }, (_, n) => items.slice(n * size, (n + 1) * size));
 }
 
-/** The cells of a line. Tabs separate them if there are any, otherwise commas and semicolons. @param {string} line */
-function cellsOf(line) {
-  const separators = line.includes('\t') ? '\t' : ',，;；、';
+/** Tabs separate the cells of a line if it has any, otherwise commas and semicolons. @param {string} line */
+const separatorsOf = (line) => (line.includes('\t') ? '\t' : ',，;；、');
+
+/** @param {string} line @param {string} [separators] */
+function cellsOf(line, separators = separatorsOf(line)) {
   const cell = new RegExp(`(?:^|[${separators}])( *"(?:[^"]|"")*"[^${separators}]*|[^${separators}]*)`, 'gu');
   // The space keeps an empty first cell from matching no characters.
   return [...` ${line}`.matchAll(cell)].map(([, text]) => unquote(text));
@@ -75,29 +87,53 @@ function unquote(text) {
 }
 
 /**
- * The indexes of the columns that a title row names (-1: missing), or nothing if the cells are no title row. Such a row
- * has the title of an id or a mail address. If it has further cells, it also needs the title of a name or a mail
- * address.
+ * The indexes of the columns that a title row names (-1: missing), or nothing if the line is no title row. Such a row
+ * has two known titles, only that of an id, or that of a mail address. Or it begins with that of a name.
  *
- * @param {string[]} cells
+ * @param {string} line
  */
-function columnsOf(cells) {
-  const find = (/** @type {RegExp} */ title) => cells.findIndex((cell) => title.test(cell));
-  const id = find(ID_TITLE) >= 0 ? find(ID_TITLE) : find(MAIL_TITLE);
+function columnsOf(line) {
+  // Templates mark required columns with a star.
+  const titles = cellsOf(line).map((cell) =>
+    cell
+      .replace(/^\*|[*:：]$/gu, '')
+      .replace(/\s+/gu, ' ')
+      .trim(),
+  );
+  const find = (/** @type {RegExp} */ title) => titles.findIndex((cell) => title.test(cell));
+  const mail = find(MAIL_TITLE);
+  const id = find(ID_TITLE) >= 0 ? find(ID_TITLE) : mail;
   const name = find(NAME_TITLE);
   const first = find(FIRST_NAME_TITLE);
   const last = find(LAST_NAME_TITLE);
-  const isTitle = id >= 0 && (Math.max(name, first, last, find(MAIL_TITLE)) >= 0 || cells.length === 1);
-  return isTitle ? { id, name, first, last } : undefined;
+
+  const isTitle =
+    id >= 0
+      ? Math.max(name, first, last, mail) >= 0 || titles.filter(Boolean).length === 1
+      : [name, first, last].includes(0) && titles.length > 1;
+  if (!isTitle || titles.some((cell) => MAIL.test(cell))) return undefined;
+
+  // A comma in a name does not split it if the titles have semicolons.
+  const separators = [...separatorsOf(line)].filter((separator) => line.includes(separator)).join('') || undefined;
+  return { id, name, first, last, separators, isMail: id === mail };
 }
+
+/** @typedef {NonNullable<ReturnType<typeof columnsOf>>} Columns */
 
 /** A Chinese name begins with the family name, and has no space. @param {string} [first] @param {string} [last] */
 const joinNames = (first = '', last = '') =>
   /^\p{Script=Han}+$/u.test(last + first) ? last + first : `${first} ${last}`.trim();
 
-/** @param {string[]} cells @param {NonNullable<ReturnType<typeof columnsOf>>} columns */
-function personInColumns(cells, { id, name, first, last }) {
-  return { id: cells[id] ?? '', name: cells[name] || joinNames(cells[first], cells[last]) };
+/** @param {string} line @param {Columns} columns @returns {Omit<Row, 'line'>} */
+function personInColumns(line, { id, name, first, last, separators, isMail }) {
+  const cells = cellsOf(line, separators);
+  const person = { id: cells[id] ?? '', name: cells[name] || joinNames(cells[first], cells[last]) };
+  if (id < 0) return { ...person, skip: 'columns' };
+  if (TOTAL.test(cells.find(Boolean) ?? '')) return { ...person, skip: 'total' };
+  if (!isMail) return person;
+
+  const address = personIn(plainRecipients(person.id).replace(/^mailto:/iu, '')).id;
+  return MAIL.test(address) ? { ...person, id: address } : { ...person, skip: 'invalid' };
 }
 
 /** Reads `Name <address>`, an id with a Chinese name, or a plain id. @param {string} cell */
@@ -172,8 +208,8 @@ function unescaped(text) {
  *
  * @param {string} list
  * @param {string} separators
- * @param {(text: string, isAlone: boolean) => Entry['problem']} problemOf `isAlone`: it has quotes, or a line of its
- *   own
+ * @param {(text: string, place: {isQuoted: boolean, isAlone: boolean, isFirst: boolean}) => Entry['problem']} problemOf
+ *   `isAlone`: it has a line of its own
  */
 function entriesOf(list, separators, problemOf) {
   // A quote closes an entry only before a separator, the end of the line, or the next quoted entry.
@@ -188,7 +224,8 @@ function entriesOf(list, separators, problemOf) {
       if (text === '' || entries.has(text)) continue;
 
       const isSyntax = quoted === undefined ? SYNTAX.test(text) : quoted.includes('":');
-      const problem = isSyntax ? 'syntax' : problemOf(text, quoted !== undefined || cells.length === 1);
+      const place = { isQuoted: quoted !== undefined, isAlone: cells.length === 1, isFirst: entries.size === 0 };
+      const problem = isSyntax ? 'syntax' : problemOf(text, place);
       entries.set(text, { line: n + 1, text, problem });
     }
   }
@@ -207,14 +244,54 @@ export const parseIds = (list) => entriesOf(list, SEPARATORS, (id) => (isValidId
  *   `split`: a line with a comma can be one phrase, whose parts would match too much
  */
 export function parseWords(list, { maySplit = false } = {}) {
-  return entriesOf(list, `${SEPARATORS}|｜`, (word, isAlone) => {
+  return entriesOf(list, `${SEPARATORS}|｜`, (word, { isQuoted, isAlone, isFirst }) => {
     if ([...word].length > MAX_WORD_LENGTH) return 'long';
     if (/[\p{Cc}\p{Cs}\ufffd]/u.test(word)) return 'control';
     if (!/(?!\p{DI})[\p{Alphabetic}\p{N}]/u.test(word.normalize('NFKD'))) return 'symbols';
+    if (isQuoted) return undefined;
+    if (isFirst && WORD_TITLE.test(word)) return 'title';
+    if (SINGLE_LETTER.test(word)) return 'fragment';
     if (isAlone) return undefined;
     if (!maySplit) return 'split';
     return FRAGMENT.test(word) ? 'fragment' : undefined;
   });
+}
+
+/** @param {string} text */
+const hasOddQuotes = (text) => text.split('"').length % 2 === 0;
+
+/**
+ * The lines that have a cell, and their numbers. A spreadsheet puts a cell with line breaks in quotes, so such lines are
+ * joined.
+ *
+ * @param {string} text
+ */
+function recordsOf(text) {
+  const lines = text.split(/\r\n|[\r\n]/u);
+  const records = [];
+  for (let n = 0; n < lines.length; n++) {
+    const isOpen = hasOddQuotes(lines[n]) && /(?:^|[\t,;])"(?:[^"]|"")*$/u.test(lines[n]);
+    const further = isOpen ? lines.slice(n + 1, n + 1 + MAX_CELL_LINES).findIndex(hasOddQuotes) + 1 : 0;
+    records.push({ line: n + 1, written: lines.slice(n, n + 1 + further).join(' ') });
+    n += further;
+  }
+  return records.filter(({ written }) => cellsOf(written).some(Boolean));
+}
+
+/**
+ * The index of the first title row, or -1. Below the first line, it could be a person, so the next line has to fit it.
+ * @param {string[]} lines
+ */
+function firstTitleRow(lines) {
+  const hasIds = lines.findIndex((line, n) => {
+    const columns = columnsOf(line);
+    if (!columns || columns.id < 0) return false;
+
+    const next = lines[n + 1];
+    const fitsNext = next !== undefined && (!columns.isMail || next.includes('@'));
+    return n === 0 || (fitsNext && !AMBIGUOUS_TITLE.test(line.trim()));
+  });
+  return hasIds >= 0 ? hasIds : lines.findIndex((line) => columnsOf(line)?.id === -1);
 }
 
 /**
@@ -223,26 +300,34 @@ export function parseWords(list, { maySplit = false } = {}) {
  * @returns {Row[]}
  */
 export function parsePeople(text) {
-  const lines = text
-    .split(/\r\n|[\r\n]/u)
-    .map((line, n) => ({ line: n + 1, written: plainRecipients(line), cells: cellsOf(line) }))
-    .filter(({ cells }) => cells.some(Boolean));
-  const columns = columnsOf(lines[0]?.cells ?? []);
+  const records = recordsOf(text);
+  const titleRow = firstTitleRow(records.map(({ written }) => written));
 
   /** @type {Row[]} */
   const rows = [];
-  const seen = new Set();
-  for (const { line, written, cells } of lines) {
-    const people = columns ? [personInColumns(cells, columns)] : peopleIn(cellsOf(written), written);
-    for (const person of people) {
-      /** @type {Row} */
-      const row = { line, ...person };
-      if (columns && rows.length === 0) row.skip = 'title';
-      else if (!isValidId(row.id)) row.skip = 'invalid';
-      else if (seen.has(row.id)) row.skip = 'duplicate';
-      else seen.add(row.id);
-      rows.push(row);
+  /** @type {Columns | undefined} */
+  let columns;
+  for (const [n, { line, written }] of records.entries()) {
+    // The titles are repeated if several tables are pasted.
+    const isRepeated = Boolean(columns) && !AMBIGUOUS_TITLE.test(written.trim());
+    const titles = n === titleRow || isRepeated ? columnsOf(written) : undefined;
+    columns = titles ?? columns;
+
+    if (n < titleRow) {
+      rows.push({ line, id: '', name: cellsOf(written).filter(Boolean).join(' '), skip: 'above' });
+    } else if (columns) {
+      rows.push({ line, ...personInColumns(written, columns), ...(titles && { skip: 'title' }) });
+    } else {
+      const plain = plainRecipients(written);
+      for (const person of peopleIn(cellsOf(plain), plain)) rows.push({ line, ...person });
     }
+  }
+
+  const seen = new Set();
+  for (const row of rows.filter(({ skip }) => !skip)) {
+    if (!isValidId(row.id)) row.skip = 'invalid';
+    else if (seen.has(row.id)) row.skip = 'duplicate';
+    else seen.add(row.id);
   }
   return rows;
 }

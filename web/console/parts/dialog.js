@@ -5,6 +5,7 @@
 import { h, setText } from '../../view/dom.js';
 import { Failure } from '../api.js';
 import { listOf, t } from '../language.js';
+import { changedForms, markSaved } from './changes.js';
 import { button, form } from './form.js';
 import { actions, errorNote, note, phrase } from './layout.js';
 import { replacedNote } from './replaced.js';
@@ -45,17 +46,17 @@ function open(title, ...children) {
 /** Shows a result. @param {Child} title @param {...Child} children */
 export function tell(title, ...children) {
   const dialog = open(title, ...children, actions(button(t('close'), () => dialog.close())));
+  return dialog;
 }
 
 /**
  * Makes a `done` for `operation`, which says whether the change has reached all nodes.
  * @param {string} warning the key of the text if it has not
- * @param {string} [success] the key of the text if it has
  */
-export function reportReach(warning, success = 'done') {
-  return (/** @type {{unreachable?: string[]}} */ { unreachable = [] }) => {
+export function reportReach(warning) {
+  return (/** @type {{unreachable?: string[]}} */ { unreachable = [] }, /** @type {string} */ success) => {
     if (unreachable.length > 0) tell(t('user.pending'), note('bad', t(warning, { nodes: listOf(unreachable) })));
-    else toast(t(success));
+    else toast(success);
   };
 }
 
@@ -81,7 +82,25 @@ export function ask(title, text, options) {
   }
   const cancel = button(t('cancel'), () => dialog.close());
   const dialog = open(title, h('p', {}, text), form({ ...options, submit, before: cancel }));
+
+  // Escape is easily pressed by mistake, for example to end the composition of an input method.
+  dialog.addEventListener('cancel', (event) => {
+    if (!event.cancelable) return;
+    event.preventDefault();
+    confirmDiscarding(changedForms(dialog), () => dialog.close());
+  });
   return dialog;
+}
+
+/** Runs `leave` at once, or after a question if there are forms. @param {Element[]} forms @param {() => unknown} leave */
+export function confirmDiscarding(forms, leave) {
+  function submit() {
+    forms.forEach(markSaved);
+    leave();
+  }
+  if (forms.length > 0)
+    ask(t('discard.title'), t('discard.text'), { fields: [], label: t('discard'), submit, isDanger: true });
+  else leave();
 }
 
 /**
@@ -95,7 +114,7 @@ export function ask(title, text, options) {
  * @param {(values: Values) => object} options.request
  * @param {string} [options.key] of the texts, if it is not the name of the operation
  * @param {() => Child} [options.fields]
- * @param {(answer: any, values: Values) => unknown} [options.done] replaces the toast
+ * @param {(answer: any, success: string) => unknown} [options.done] replaces the toast, whose text is `success`
  * @param {boolean} [options.isDanger]
  * @param {boolean} [options.isInRow] whether it is one of many equal buttons in a table
  */
@@ -110,8 +129,9 @@ export function operation(view, name, { target, request, key = name, fields, don
       // The user's id can be a field, and another moderator can have acted since the dialog opened.
       if (await replaced?.update(request(values))) throw new Failure('replaces');
       const answer = await view.call(name, request(values));
-      if (done) done(answer, values);
-      else toast(t('done'));
+      const success = t('done', { action: label, name: target });
+      if (done) done(answer, success);
+      else toast(success);
       view.refresh();
     }
 

@@ -4,6 +4,7 @@
 
 import { fill, h } from '../../view/dom.js';
 import { duration, t } from '../language.js';
+import { markSaved } from './changes.js';
 import { actions, errorNote } from './layout.js';
 
 /** @typedef {import('../types.js').Child} Child */
@@ -120,25 +121,34 @@ export function checkbox(label, name, props) {
   return element;
 }
 
+/** The values of a form. Only lists keep the spaces around them. @param {HTMLFormElement} element @returns {Values} */
+export function valuesOf(element) {
+  const values = Object.fromEntries([...new FormData(element)].map(([name, value]) => [name, String(value).trim()]));
+  for (const list of element.querySelectorAll('textarea')) if (list.dataset.list) values[list.name] = list.value;
+  return values;
+}
+
 /**
+ * Nobody leaves a form with changes without a question, until `markSaved` was called for it.
+ *
  * @param {object} options
  * @param {Child} options.fields
  * @param {string} options.label of the button that submits
  * @param {(values: Values) => unknown} options.submit gets the values without spaces around them
  * @param {boolean} [options.isDanger]
+ * @param {boolean} [options.isSearch] whether its changes may be lost
  * @param {Child} [options.before] other buttons
  */
-export function form({ fields, label, submit, isDanger, before }) {
+export function form({ fields, label, submit, isDanger, isSearch, before }) {
   const failure = h('div', { class: 'slot' });
   const control = h('button', { class: `button ${isDanger ? 'danger' : 'primary'}`, name: 'submit-form' }, label);
   const element = h('form', {}, fields, failure, actions(before, control));
   element.addEventListener('submit', (event) => {
     event.preventDefault();
-    const values = Object.fromEntries([...new FormData(element)].map(([name, value]) => [name, String(value).trim()]));
-    for (const list of element.querySelectorAll('textarea')) if (list.dataset.list) values[list.name] = list.value;
     fill(failure);
-    whileBusy(control, () => submit(values)).catch((error) => fill(failure, errorNote(error)));
+    whileBusy(control, () => submit(valuesOf(element))).catch((error) => fill(failure, errorNote(error)));
   });
+  if (!isSearch) markSaved(element);
   return element;
 }
 
@@ -150,7 +160,12 @@ export function form({ fields, label, submit, isDanger, before }) {
  * @param {Values} [fixed] parameters that stay
  */
 export function searchForm(view, fields, fixed = {}) {
-  const element = form({ fields, label: t('search'), submit: (values) => view.go(view.name, { ...fixed, ...values }) });
+  const element = form({
+    fields,
+    label: t('search'),
+    submit: (values) => view.go(view.name, { ...fixed, ...values }),
+    isSearch: true,
+  });
   element.className = 'search';
   element.setAttribute('role', 'search');
   return element;

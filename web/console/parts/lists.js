@@ -9,6 +9,12 @@ import { parseIds } from '../model/lists.js';
 const MAX_PROBLEMS_SHOWN = 5;
 const MAX_CHARACTERS_SHOWN = 80;
 
+/** Why an entry cannot be used. @param {import('../model/lists.js').Entry} entry */
+export function problemText({ text, problem }) {
+  const name = text.length > MAX_CHARACTERS_SHOWN ? `${text.slice(0, MAX_CHARACTERS_SHOWN)}…` : text;
+  return t(`list.${problem}`, { name });
+}
+
 /** Throws if any entry has a problem. @param {import('../model/lists.js').Entry[]} entries */
 export function checkList(entries) {
   if (entries.length === 0) throw new Failure('list_empty');
@@ -20,10 +26,8 @@ export function checkList(entries) {
   if (invalid.length === 0) return;
 
   const failure = new Failure('list_invalid');
-  for (const { line, text, problem } of invalid.slice(0, MAX_PROBLEMS_SHOWN)) {
-    const name = text.length > MAX_CHARACTERS_SHOWN ? `${text.slice(0, MAX_CHARACTERS_SHOWN)}…` : text;
-    failure.notes.push(t(`list.${problem}`, { line, name }));
-  }
+  for (const entry of invalid.slice(0, MAX_PROBLEMS_SHOWN))
+    failure.notes.push(t('list.line', { line: entry.line, text: problemText(entry) }));
   if (invalid.length > MAX_PROBLEMS_SHOWN) failure.notes.push(t('list.more', { n: invalid.length }));
   throw failure;
 }

@@ -1,5 +1,5 @@
 /**
- * Tables that load their rows page by page.
+ * Tables that load their rows page by page. When a view is loaded again, each table shows as many pages as before.
  */
 
 import { fill, h, setText } from '../../view/dom.js';
@@ -21,21 +21,38 @@ const LOCAL_PAGE = 100;
 /** @param {unknown} next */
 const isEnd = (next) => next === null || next === undefined;
 
+/** The pages that the administrator has opened in the tables at one address. */
+let opened = { address: '', /** @type {Map<string, number>} */ pages: new Map() };
+
+/** The counts of the current address. */
+function openedPages() {
+  if (opened.address !== location.hash) opened = { address: location.hash, pages: new Map() };
+  return opened.pages;
+}
+
 /** A table with a line below it that says whether it is complete. @template Row */
 class PagedTable {
   /** Where the next page begins. @type {unknown} */
   #next;
+  #pages = 0;
+  /** Tells the tables of a view apart. */
+  #key;
+  #opened = openedPages();
   #layout;
   #load;
   #table;
   #count = h('span', { class: 'hint', role: 'status', tabindex: -1 });
   #failure = h('div', { class: 'slot' });
   /** Loads the next page. It says "retry" until a first page has arrived. */
-  #more = button(t('retry'), () => this.loadMore());
+  #more = button(t('retry'), async () => {
+    await this.loadMore();
+    this.#opened.set(this.#key, this.#pages);
+  });
 
   /** @param {Layout<Row>} layout @param {(after: unknown) => Page<Row> | Promise<Page<Row>>} load */
   constructor(layout, load) {
     this.#layout = layout;
+    this.#key = [...layout.columns, layout.empty].join('\n');
     this.#load = load;
     this.#table = table(layout.columns, []);
     this.#table.hidden = true;
@@ -46,6 +63,12 @@ class PagedTable {
       this.#failure,
       h('div', { class: 'actions' }, this.#count, this.#more),
     );
+  }
+
+  /** Whether it had more pages before the view was loaded again. */
+  get lacksPages() {
+    const wanted = this.#opened.get(this.#key) ?? 0;
+    return this.#pages < wanted && !isEnd(this.#next) && !this.#failure.hasChildNodes();
   }
 
   async loadMore() {
@@ -68,6 +91,7 @@ class PagedTable {
     body.append(...rows.map((row) => tableRow(columns, cells(row))));
     const n = body.rows.length;
     this.#next = next;
+    this.#pages++;
     this.#table.hidden = n === 0;
     if (isEnd(next)) setText(this.#count, n === 0 ? empty : t('pages.all', { n }));
     else setText(this.#count, n === 0 ? t('pages.none') : t('pages.some', { n }));
@@ -85,7 +109,8 @@ class PagedTable {
  */
 export async function pagedTable(load, layout) {
   const paged = new PagedTable(layout, load);
-  await paged.loadMore();
+  do await paged.loadMore();
+  while (paged.lacksPages);
   return paged.element;
 }
 
@@ -104,7 +129,11 @@ export function localTable(rows, layout, size = LOCAL_PAGE) {
     return { rows: rows.slice(start, end), next: end < rows.length ? end : null };
   }
   const paged = new PagedTable(layout, load);
-  paged.add(load(0));
+  let start = 0;
+  do {
+    paged.add(load(start));
+    start += size;
+  } while (paged.lacksPages);
   return paged.element;
 }
 

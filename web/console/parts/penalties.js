@@ -70,7 +70,7 @@ export const offeringDeletion = (options) => ({
   ...options,
   fields: () => [options.fields?.(), checkbox(t('deletion'), 'deleteMessages', { help: t('deletion.help') })].flat(),
   request: (values) => ({ ...options.request(values), deleteMessages: values.deleteMessages ? true : undefined }),
-  done: ({ deleted }) => toast(deleted === undefined ? t('done') : t('deletion.done', { n: deleted })),
+  done: ({ deleted }, success) => toast(deleted === undefined ? success : t('deletion.done', { n: deleted })),
 });
 
 /**

@@ -15,6 +15,8 @@ import { download } from './transfer.js';
 
 /** The longer side of a shown picture, in pixels. */
 const MAX_SIDE = 1600;
+/** The classes whose files are pictures. */
+const PICTURES = new Set(['RC:ImgMsg', 'RC:ImgTextMsg', 'RC:GIFMsg']);
 
 /**
  * Draws a picture. A canvas has no address at which a browser could open the user's file as a page.
@@ -46,7 +48,7 @@ function downloadButton(view, key) {
 }
 
 /** @param {View} view @param {FileKey} key */
-export const reportedFile = (view, key) => h('div', { class: 'reported-file' }, actions(downloadButton(view, key)));
+const reportedFile = (view, key) => h('div', { class: 'reported-file' }, actions(downloadButton(view, key)));
 
 /** The picture is hidden at first, because it can be disturbing. @param {View} view @param {FileKey} key */
 export function reportedPicture(view, key) {
@@ -58,4 +60,16 @@ export function reportedPicture(view, key) {
   }
   const control = button(t('reports.picture.show'), toggle, { class: 'link' });
   return h('div', { class: 'reported-file' }, actions(control, downloadButton(view, key)), slot);
+}
+
+/**
+ * The files of a reported message, or of one in its context.
+ * @param {View} view
+ * @param {string} id of the case
+ * @param {string} messageClass
+ * @param {string[]} [files]
+ */
+export function messageFiles(view, id, messageClass, files = []) {
+  const block = PICTURES.has(messageClass) ? reportedPicture : reportedFile;
+  return files.map((file) => block(view, { id, file }));
 }

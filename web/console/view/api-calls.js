@@ -5,9 +5,11 @@
 import { fill, h } from '../../view/dom.js';
 import { call } from '../api.js';
 import { t } from '../language.js';
+import { markSaved } from '../parts/changes.js';
 import { ask } from '../parts/dialog.js';
 import { form, labelled, textArea } from '../parts/form.js';
 import { badge, card, hint, jsonBlock, phrase } from '../parts/layout.js';
+import { hasUnsaved } from '../parts/leave.js';
 import { appFrame } from './app-frame.js';
 
 /** @typedef {import('../types.js').View} View */
@@ -29,7 +31,12 @@ export async function apiView(view) {
     const options = subject.calls.map(({ path }) => h('option', { selected: path === chosen.path }, path));
     return h('optgroup', { label: subject.title }, options);
   });
-  const select = h('select', { name: 'path', onchange: () => view.go('api', { path: select.value }) }, groups);
+  function onchange() {
+    view.go('api', { path: select.value });
+    // The administrator may decide to stay.
+    if (hasUnsaved()) select.value = chosen.path;
+  }
+  const select = h('select', { name: 'path', onchange }, groups);
 
   const response = h('div', { class: 'slot', 'aria-live': 'polite' });
   return appFrame(
@@ -68,6 +75,7 @@ function callForm(view, { path, parameters }, response) {
   async function send({ [BODY]: json, ...values }) {
     const request = json ? { path, parameters: [], json } : { path, parameters: parametersOf(values) };
     const { status, body } = await view.call('api.call', request);
+    markSaved(element);
     const title = [t('api.response'), ' ', badge(status < 400 ? 'good' : 'bad', `HTTP ${status}`)];
     fill(response, card(title, jsonBlock(body)));
     response.scrollIntoView({ block: 'nearest' });
@@ -83,5 +91,6 @@ function callForm(view, { path, parameters }, response) {
     });
   }
 
-  return form({ fields, label: t('api.send'), submit });
+  const element = form({ fields, label: t('api.send'), submit });
+  return element;
 }

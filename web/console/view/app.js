@@ -3,19 +3,22 @@
  */
 
 import { fill, h } from '../../view/dom.js';
-import { DAY, hasText, HOUR, listOf, t, term } from '../language.js';
+import { DAY, hasText, HOUR, t, term } from '../language.js';
 import { changedSettings, settingText } from '../model/settings.js';
+import { keepingChanges, markSaved } from '../parts/changes.js';
+import { written } from '../parts/content.js';
 import { ask, operation, reportReach, toast } from '../parts/dialog.js';
 import { button, checkbox, choice, durations, field, form, textArea } from '../parts/form.js';
-import { actions, card, code, facts, hint, note, phrase } from '../parts/layout.js';
+import { actions, card, code, facts, hint, note, phrase, table } from '../parts/layout.js';
 import { appFrame, tellSecret } from './app-frame.js';
 
 /** @typedef {import('../types.js').View} View */
 /** @typedef {import('../types.js').Setting} Setting */
+/** @typedef {import('../types.js').Values} Values */
 
 /** @param {View} view */
 export async function appView(view) {
-  const { key, isStored, settings, warnings = [] } = await view.call('apps.show');
+  const { key, isStored, settings, warnings = [], lacksRelay } = await view.call('apps.show');
   const editor = h('div', {}, settingsForm(view, settings));
 
   async function showSecret() {
@@ -24,7 +27,7 @@ export async function appView(view) {
   async function showHidden() {
     const shown = (await view.call('apps.secrets')).settings;
     const revealed = shown.map((setting) => ({ ...setting, isHidden: false }));
-    fill(editor, settingsForm(view, revealed));
+    keepingChanges(editor, () => fill(editor, settingsForm(view, revealed)));
   }
 
   const rotate = operation(view, 'apps.rotate', {
@@ -50,6 +53,7 @@ export async function appView(view) {
   return appFrame(
     view,
     !isStored && view.may('apps.set') && note('plain', t('app.unstored')),
+    lacksRelay && note('bad', t('settings.no-relay')),
     warnings.length > 0 && warningsNote(warnings),
     credentials,
     editor,
@@ -82,7 +86,7 @@ function settingsForm(view, settings) {
   const element = form({
     fields: sections,
     label: t('save'),
-    submit: (texts) => confirmChanges(view, changedSettings(settings, texts)),
+    submit: (texts) => confirmChanges(view, element, settings, texts),
   });
   element.className = 'settings';
   return element;
@@ -118,22 +122,42 @@ function settingField(setting) {
   }
 }
 
-/** @param {View} view @param {Record<string, unknown>} settings the changed ones */
-function confirmChanges(view, settings) {
-  const names = Object.keys(settings).map((name) => term('setting', name));
-  if (names.length === 0) {
+/** A value as its field shows it. @param {Setting} setting @param {string} text */
+function shownValue({ type }, text) {
+  if (type === 'flag') return term('choice', text ? 'on' : 'off');
+  if (type === 'choice') return term('choice', text);
+  return written(text) || t('settings.empty');
+}
+
+/** @param {Setting[]} changed @param {Values} texts */
+function changeTable(changed, texts) {
+  const rows = changed.map((setting) => [
+    term('setting', setting.name),
+    setting.isHidden ? t('hidden') : shownValue(setting, settingText(setting)),
+    shownValue(setting, texts[setting.name] ?? ''),
+  ]);
+  return table([t('settings.name'), t('settings.old'), t('settings.new')], rows);
+}
+
+/** @param {View} view @param {HTMLElement} editor @param {Setting[]} all @param {Values} texts */
+function confirmChanges(view, editor, all, texts) {
+  const settings = changedSettings(all, texts);
+  const changed = all.filter(({ name }) => Object.hasOwn(settings, name));
+  if (changed.length === 0) {
+    markSaved(editor);
     toast(t('settings.unchanged'));
     return;
   }
 
   async function submit() {
-    reportReach('unconfirmed', 'settings.saved')(await view.call('apps.set', { settings }));
+    reportReach('unconfirmed')(await view.call('apps.set', { settings }), t('settings.saved'));
+    markSaved(editor);
     view.refresh();
   }
 
   const isDanger = settings.disabled === true;
-  const fields = isDanger && note('bad', t('setting.disabled.help'));
-  ask(phrase('settings.title', view.appName), t('settings.changed', { names: listOf(names) }), {
+  const fields = [changeTable(changed, texts), isDanger && note('bad', t('setting.disabled.help'))];
+  ask(phrase('settings.title', view.appName), t('settings.changed'), {
     fields,
     label: t('save'),
     submit,

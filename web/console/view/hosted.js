@@ -43,8 +43,9 @@ export function hostedFacts(view, { owner, managers, created }, members) {
 export function groupButtons(view, group, canBecomeHosted) {
   const target = fullName(group);
   const fields = () => userField(view, t('groups.member'), 'user', { required: true });
-  function done() {
-    toast(t('done'));
+  /** @param {unknown} _answer @param {string} success */
+  function done(_answer, success) {
+    toast(success);
     view.go('groups');
   }
   const dismissal = { target, request: () => ({ group: group.id }), done, isDanger: true };

@@ -92,8 +92,14 @@ export function inviteOne(view, user) {
   ask(title, t('invite.text'), { fields: [...person, linkOptions(view)], label: t('link.create'), submit });
 }
 
-/** Says so if invited people cannot find each other by name. @param {View} view */
-export const searchNote = ({ session }) => !session.canFindUsers && note('plain', t('invite.unsearchable'));
+/** @param {View} view */
+export const hidesStrangers = ({ session, app }) => session.apps.some((one) => one.key === app && one.hidesStrangers);
+
+/** Says how invited people reach each other, unless they can search by name. @param {View} view */
+export function searchNote(view) {
+  if (hidesStrangers(view)) return note('plain', t('invite.strangers'));
+  return !view.session.canFindUsers && note('plain', t('invite.unsearchable'));
+}
 
 /** @param {View} view */
 export function inviteButtons(view) {
@@ -118,7 +124,8 @@ export function inviteView(view) {
 
   /** @param {Values} values */
   async function submit({ people: pasted, expires, url }) {
-    const people = parsePeople(pasted).filter(({ skip }) => !skip);
+    const rows = parsePeople(pasted);
+    const people = rows.filter(({ skip }) => !skip);
     if (people.length === 0) throw new Failure('nobody');
 
     const inviteAgain = (/** @type {string[]} */ ids) => {
@@ -126,7 +133,9 @@ export function inviteView(view) {
       return inviteAll(view, existingUsers, { expires, url, existing: true });
     };
     const results = invitationList(await inviteAll(view, people, { expires, url }), inviteAgain, view.signal);
+    const skipped = rows.filter(({ skip }) => skip && skip !== 'title');
     editor.replaceWith(results);
+    if (skipped.length > 0) results.after(card(t('invite.skipped', { n: skipped.length }), rowTable(skipped)));
     results.focus();
   }
   const editor = card('', form({ fields: [list, preview, linkOptions(view)], label: t('invite.submit'), submit }));
@@ -140,7 +149,15 @@ function previewOf(text) {
 
   const skipped = rows.filter(({ skip }) => skip);
   const ready = rows.filter(({ skip }) => !skip);
-  const list = localTable([...skipped, ...ready], {
+  return [
+    h('h2', {}, t('invite.preview', { n: ready.length, skipped: skipped.length })),
+    rowTable([...skipped, ...ready]),
+  ];
+}
+
+/** @param {import('../model/lists.js').Row[]} rows */
+function rowTable(rows) {
+  return localTable(rows, {
     columns: [t('column.line'), t('column.user'), t('column.person'), t('column.state')],
     cells: ({ line, id, name, skip }) => [
       String(line),
@@ -150,7 +167,6 @@ function previewOf(text) {
     ],
     empty: '',
   });
-  return [h('h2', {}, t('invite.preview', { n: ready.length, skipped: skipped.length })), list];
 }
 
 /**

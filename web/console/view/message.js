@@ -163,8 +163,9 @@ async function contentCard(view, key) {
 
 /** @param {View} view @param {object} key of the message @param {import('../types.js').Reaction[]} reactions */
 function reactionTable(view, key, reactions) {
-  function done() {
-    toast(t('done'));
+  /** @param {unknown} _answer @param {string} success */
+  function done(_answer, success) {
+    toast(success);
     view.go('message', { ...view.params, content: 'on' });
   }
   const rows = reactions.map(({ emoji, users }) => [

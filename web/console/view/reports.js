@@ -18,7 +18,7 @@ import {
   withPenalties,
 } from '../parts/penalties.js';
 import { fullName, userLink } from '../parts/people.js';
-import { reportedFile, reportedPicture } from '../parts/reported-file.js';
+import { messageFiles } from '../parts/reported-file.js';
 import { reportersCell } from '../parts/reporters.js';
 import { isToUser, keyOf, kindOf, recallButton, receiverLink } from './messages.js';
 import { contextButton } from './report-context.js';
@@ -27,9 +27,6 @@ import { banOptions } from './user.js';
 
 /** @typedef {import('../types.js').View} View */
 /** @typedef {import('../types.js').Case} Case */
-
-/** The classes whose files are pictures. */
-const PICTURES = new Set(['RC:ImgMsg', 'RC:ImgTextMsg', 'RC:GIFMsg']);
 
 /** @param {View} view */
 export async function reportsView(view) {
@@ -81,7 +78,7 @@ function origin(view, { message, ends }) {
 }
 
 /** The message as it was sent, its edits and its files. @param {View} view @param {Case} reportCase */
-function copyCell(view, { id, message, copy, files = [] }) {
+function copyCell(view, { id, message, copy, files }) {
   const edits = copy.edits.map(({ time: at, content, isShortened }) =>
     h(
       'div',
@@ -91,12 +88,11 @@ function copyCell(view, { id, message, copy, files = [] }) {
       isShortened && hint(t('reports.shortened')),
     ),
   );
-  const fileBlock = PICTURES.has(message.class) ? reportedPicture : reportedFile;
   return h(
     'div',
     {},
     excerpt(contentBlock(message.class, copy.content), pushTexts(copy), edits),
-    files.map((file) => fileBlock(view, { id, file })),
+    messageFiles(view, id, message.class, files),
   );
 }
 

@@ -53,8 +53,9 @@ export async function roomView(view) {
 function roomButtons(view, room) {
   const target = fullName(room);
   const muteAll = { target, request: () => ({ room: room.id, isMuted: !room.isMuted }) };
-  function done() {
-    toast(t('done'));
+  /** @param {unknown} _answer @param {string} success */
+  function done(_answer, success) {
+    toast(success);
     view.go('rooms');
   }
   return actions(

@@ -7,6 +7,7 @@ import { call, forgetToken } from '../api.js';
 import { switchLanguage, t, term } from '../language.js';
 import { button, choice } from '../parts/form.js';
 import { actions, bdi, hint } from '../parts/layout.js';
+import { hasUnsaved } from '../parts/leave.js';
 import { routes } from '../routes.js';
 
 /** @typedef {import('../types.js').View} View */
@@ -58,8 +59,10 @@ function appChoice(view, section) {
   if (!apps.some(({ key }) => key === view.app)) options.push([view.app, view.app]);
   /** @param {Event} event */
   function onchange(event) {
-    const app = /** @type {HTMLSelectElement} */ (event.target).value;
-    location.hash = view.href(section === 'app' ? view.name : section, { app });
+    const select = /** @type {HTMLSelectElement} */ (event.target);
+    location.hash = view.href(section === 'app' ? view.name : section, { app: select.value });
+    // The administrator may decide to stay.
+    if (hasUnsaved()) select.value = view.app;
   }
   return choice(t('column.app'), 'chosen-app', options, { value: view.app, onchange });
 }

@@ -7,7 +7,7 @@ import { t } from '../language.js';
 import { actions, card, heading, hint, note } from '../parts/layout.js';
 import { copyable } from '../parts/transfer.js';
 import { createAppButton } from './app-frame.js';
-import { inviteButtons, searchNote } from './invite.js';
+import { hidesStrangers, inviteButtons, searchNote } from './invite.js';
 
 /** @typedef {import('../types.js').View} View */
 
@@ -54,7 +54,8 @@ function inviteStep(view) {
   return step(
     { title: t('start.invite'), isDone: apps.some((app) => app.hasUsers) },
     h('p', {}, t('start.invite.text')),
-    !canFindUsers && [searchNote(view), copyable('[groups]\nuser_search = true')],
+    searchNote(view),
+    !canFindUsers && !hidesStrangers(view) && copyable('[groups]\nuser_search = true'),
     view.app ? actions(inviteButtons(view)) : hint(t('app.none')),
   );
 }

@@ -13,25 +13,43 @@ import { appFrame } from './app-frame.js';
 
 /** @typedef {import('../types.js').View} View */
 
+/** @typedef {import('../types.js').Answers['events.list']} EventPage */
+
 /** @param {View} view */
 export async function webhooksView(view) {
   const { webhooks } = await view.call('apps.show');
+  const firstPage = view.may('events.list') ? await view.call('events.list') : undefined;
   const columns = [t('column.webhook'), t('column.state'), t('column.waiting'), t('column.lag'), t('events'), ''];
-  const rows = webhooks.map(({ webhook, error, waiting, lag, set_aside: setAside }) => [
+  const counted = webhooks.map((status) => ({ ...status, failed: failedEvents(status, firstPage) }));
+  const rows = counted.map(({ webhook, error, waiting, lag, failed }) => [
     term('webhook', webhook),
-    error
-      ? [badge('bad', t('webhooks.failing')), h('p', { class: 'detail' }, bdi(error))]
-      : badge('good', t('webhooks.working')),
+    stateCell(error, failed),
     number(waiting),
     duration(lag),
-    number(setAside),
+    number(failed),
     view.may('webhooks.test') && button(t('webhooks.test'), () => test(view, webhook), { class: 'link' }),
   ]);
   return appFrame(
     view,
     card(t('tab.webhooks'), rows.length > 0 ? table(columns, rows) : hint(t('webhooks.empty'))),
-    view.may('events.list') && card(t('events'), await eventTable(view)),
+    firstPage && card(t('events'), await eventTable(view, firstPage)),
   );
+}
+
+/**
+ * The node's own count follows a change only after a moment, so a complete list is counted instead.
+ * @param {import('../types.js').Webhook} status
+ * @param {EventPage} [page]
+ */
+function failedEvents({ webhook, set_aside: counted }, page) {
+  if (!page || page.next) return counted;
+  return page.events.filter((event) => event.webhook === webhook).length;
+}
+
+/** @param {string | null | undefined} error @param {number} failed events */
+function stateCell(error, failed) {
+  if (error) return [badge('bad', t('webhooks.failing')), h('p', { class: 'detail' }, bdi(error))];
+  return failed > 0 ? badge('bad', t('webhooks.incomplete')) : badge('good', t('webhooks.working'));
 }
 
 /** @param {View} view @param {string} webhook */
@@ -41,13 +59,11 @@ async function test(view, webhook) {
   tell(term('webhook', webhook), failure || note('good', t('webhooks.accepted', { time: millis(time) })));
 }
 
-/** @param {View} view */
-async function eventTable(view) {
-  let hasEvents = false;
+/** @param {View} view @param {EventPage} firstPage */
+async function eventTable(view, firstPage) {
   /** @param {unknown} after */
   async function load(after) {
-    const { events, next } = await view.call('events.list', { after });
-    hasEvents ||= events.length > 0;
+    const { events, next } = after === undefined ? firstPage : await view.call('events.list', { after });
     return { rows: events, next };
   }
 
@@ -78,5 +94,5 @@ async function eventTable(view) {
     ],
     empty: t('events.empty'),
   });
-  return [hasEvents ? hint(t('events.text')) : null, list];
+  return [firstPage.events.length > 0 ? hint(t('events.text')) : null, list];
 }
