@@ -183,7 +183,7 @@ pub struct Call {
     /// Whether it also accepts `GET`.
     pub(super) accepts_get: bool,
     /// Whether the body is a file, which the call reads itself.
-    pub(super) takes_file: bool,
+    pub takes_file: bool,
     parameters: fn(&mut Vec<ParameterDoc>),
     pub(super) start: Arc<Start>,
 }

@@ -66,6 +66,26 @@ pub enum Schema {
 }
 
 impl Schema {
+    /// Whether a value is a string in JSON.
+    #[must_use]
+    pub fn is_text(self) -> bool {
+        match self {
+            Self::Text(_) | Self::Characters(_) | Self::Content | Self::Word(_) => true,
+            Self::Nullable(inner) => inner().is_text(),
+            Self::Number(..)
+            | Self::OneOf(_)
+            | Self::Flag
+            | Self::Map
+            | Self::Users(_)
+            | Self::Joined(_)
+            | Self::Texts(_)
+            | Self::Object(..)
+            | Self::Objects(..)
+            | Self::ById(..)
+            | Self::AnyObject => false,
+        }
+    }
+
     /// Whether a value is an object or a list of objects.
     pub(super) fn has_objects(self) -> bool {
         match self {

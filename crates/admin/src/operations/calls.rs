@@ -115,10 +115,13 @@ fn describe(api_call: &ApiCall) -> ListedCall {
 }
 
 pub(super) async fn list(call: &Call, _: Nothing) -> Result<Catalogue> {
-    let subjects = call.parts.calls.subjects().iter();
-    let subjects =
-        subjects.map(|(title, calls)| Subject { title, calls: calls.iter().map(describe).collect() });
-    Ok(Catalogue { subjects: subjects.collect() })
+    // A trial has no file.
+    let can_be_tried = |api_call: &&ApiCall| !(api_call.is_plain() && api_call.takes_file);
+    let subjects = call.parts.calls.subjects().iter().map(|(title, calls)| Subject {
+        title,
+        calls: calls.iter().filter(can_be_tried).map(describe).collect(),
+    });
+    Ok(Catalogue { subjects: subjects.filter(|subject| !subject.calls.is_empty()).collect() })
 }
 
 /// A call that an administrator tries out in the console.
@@ -142,12 +145,24 @@ struct Encoded {
 
 impl Encoded {
     fn form(pairs: &[(String, String)]) -> Result<Self> {
-        let mut by_name = BTreeMap::<_, Vec<_>>::new();
-        for (name, value) in pairs {
-            by_name.entry(name).or_default().push(value);
-        }
         let body = url::form_urlencoded::Serializer::new(String::new()).extend_pairs(pairs).finish();
-        Ok(Self { media_type: FORM, body, parameters: to_json(by_name)? })
+        Ok(Self { media_type: FORM, body, parameters: to_json(by_name(pairs))? })
+    }
+
+    /// The body of a plain call. The values of one name are the lines of one field. A field that is not a text
+    /// is read as JSON.
+    fn plain(api_call: &ApiCall, pairs: &[(String, String)]) -> Self {
+        let declared = api_call.describe();
+        let field = |(name, lines): (&str, Vec<&str>)| {
+            let text = lines.join("\n");
+            let is_json = declared.iter().any(|field| field.name == name && !field.schema.is_text());
+            let json = if is_json { serde_json::from_str(&text).ok() } else { None };
+            // The call itself refuses a text in place of invalid JSON, and names the field.
+            (name.to_owned(), json.unwrap_or(Value::String(text)))
+        };
+
+        let object: Value = by_name(pairs).into_iter().map(field).collect();
+        Self { media_type: JSON, body: object.to_string(), parameters: object }
     }
 
     fn json(text: &str) -> Result<Self> {
@@ -157,6 +172,14 @@ impl Encoded {
         // values.
         Ok(Self { media_type: JSON, body: object.to_string(), parameters: object })
     }
+}
+
+fn by_name(pairs: &[(String, String)]) -> BTreeMap<&str, Vec<&str>> {
+    let mut values = BTreeMap::<_, Vec<_>>::new();
+    for (name, value) in pairs {
+        values.entry(name.as_str()).or_default().push(value.as_str());
+    }
+    values
 }
 
 /// The HTTP response to a trial.
@@ -171,11 +194,9 @@ pub(super) async fn call(call: &Call, trial: Trial) -> Result<Response> {
     let Some((_, api_call)) = call.parts.calls.find(&routes::route(path)).1 else {
         return Err(Error::field("path", "is no call of the server API"));
     };
-    if api_call.is_plain() && !trial.parameters.is_empty() {
-        return Err(Error::field("parameters", "are not accepted by a plain call. Send json"));
-    }
     let Encoded { media_type, body, parameters } = match &trial.json {
         Some(text) => Encoded::json(text)?,
+        None if api_call.is_plain() => Encoded::plain(api_call, &trial.parameters),
         None => Encoded::form(&trial.parameters)?,
     };
 

@@ -183,11 +183,19 @@ fn is_private(address: IpAddr) -> bool {
 #[must_use]
 pub fn below_sub_path<'a>(uri: &'a Uri, base: &BaseUrl) -> Option<&'a str> {
     let first_segment = base.path().split('/').nth(1)?;
-    if OWN_SEGMENTS.contains(&first_segment) {
+    if OWN_SEGMENTS.contains(&first_segment) || is_plain_call(uri.path()) {
         return None;
     }
 
     let rest = uri.path_and_query()?.as_str().strip_prefix(base.path())?;
     let is_at_boundary = rest.is_empty() || rest.starts_with(['/', '?']);
     is_at_boundary.then_some(rest)
+}
+
+/// Whether a path is that of a plain call, such as `/api/users/put`. `/api` is also a common sub-path, which a
+/// proxy may leave. No route of the node begins with one of these nouns, so the two cannot be confused.
+fn is_plain_call(path: &str) -> bool {
+    const NOUNS: [&str; 6] = ["users", "conversations", "messages", "files", "rooms", "usage"];
+    let noun = path.strip_prefix("/api/").and_then(|name| name.split_once('/'));
+    noun.is_some_and(|(noun, _)| NOUNS.contains(&noun))
 }
