@@ -241,6 +241,13 @@ impl Command {
 
 /// Loads the configuration, finds the installation, and runs the command.
 fn run(Arguments { settings, command }: Arguments) -> anyhow::Result<()> {
+    if let Some(Command::Serve(arguments)) = &command
+        && arguments.temporary
+        && !installation::is_control()
+    {
+        return serve::temporary::run(arguments, settings);
+    }
+
     let names_data = settings.data.is_some();
     let names_address = settings.admin_listen.is_some();
     let sources = settings.sources();

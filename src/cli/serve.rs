@@ -6,8 +6,9 @@
 
 mod banner;
 mod signals;
+pub(super) mod temporary;
 
-use super::{files, reload::Reloader, rescue, secrets};
+use super::{files, key_value, reload::Reloader, rescue, secrets};
 use crate::node::{Node, Restart};
 use anyhow::Context as _;
 use clap::Args;
@@ -43,8 +44,15 @@ pub(super) struct Arguments {
     /// need no compilation
     #[arg(long, value_name = "DIRECTORY")]
     assets: Option<std::path::PathBuf>,
-    /// Shut down when standard input is closed, which happens when the parent process ends
-    #[arg(long, hide = true)]
+    /// For the tests of a site: use free ports and a temporary directory, print one line of JSON with url, key
+    /// and secret, and end with the parent process. Variables and configuration files are ignored
+    #[arg(long)]
+    pub(super) temporary: bool,
+    /// A setting of the temporary node's app, such as policy=public. Can be repeated
+    #[arg(long, value_name = "NAME=VALUE", value_parser = key_value, requires = "temporary")]
+    set_app: Vec<(String, String)>,
+    /// Shut down when standard input is closed. A pipe closes when the process at its other end ends
+    #[arg(long)]
     with_parent: bool,
 }
 
@@ -68,11 +76,15 @@ pub(super) fn run(arguments: &Arguments, loaded: Loaded, sources: Sources) -> an
     let reloader = Reloader::new(sources, loaded.config);
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build();
     let runtime = runtime.context("cannot start the runtime")?;
-    let result = runtime.block_on(serve(&config, &apps, &reloader, arguments.with_parent));
+    let result = runtime.block_on(serve(&config, &apps, &reloader, arguments));
     runtime.shutdown_timeout(EXIT_TIMEOUT);
 
     // The threads have ended, so nothing uses the store any more.
     let Err(error) = result else { return Ok(()) };
+    if arguments.temporary {
+        // A new process would have another address and another directory.
+        return Err(error);
+    }
     if let Some(restart) = error.downcast_ref::<Restart>() {
         return start_again(restart, &config);
     }
@@ -87,15 +99,23 @@ pub(super) fn run(arguments: &Arguments, loaded: Loaded, sources: Sources) -> an
 }
 
 /// Runs the node. The first SIGTERM or SIGINT drains it, and the second one ends the process immediately.
-async fn serve(config: &Config, apps: &[App], reloader: &Reloader, with_parent: bool) -> anyhow::Result<()> {
+async fn serve(
+    config: &Config,
+    apps: &[App],
+    reloader: &Reloader,
+    arguments: &Arguments,
+) -> anyhow::Result<()> {
     let mut stop_signals = StopSignals::listen()?;
     let hangups = Hangups::listen()?;
     let stop = CancellationToken::new();
-    if with_parent {
+    if arguments.with_parent {
+        signals::stop_with_input(stop.clone())?;
+    }
+    if arguments.temporary {
         signals::stop_with_parent(stop.clone())?;
     }
 
-    let mut node = pin!(run_node(config, apps, reloader, hangups, &stop));
+    let mut node = pin!(run_node(config, apps, reloader, arguments, hangups, &stop));
     let signal = tokio::select! {
         result = &mut node => return result,
         signal = stop_signals.next() => signal,
@@ -107,7 +127,8 @@ async fn serve(config: &Config, apps: &[App], reloader: &Reloader, with_parent: 
 
     let result = tokio::select! {
         result = &mut node => result,
-        signal = stop_signals.next() => {
+        // A temporary node stops quickly, and has yet to delete its directory.
+        signal = stop_signals.next(), if !arguments.temporary => {
             eprintln!("hongyan: received a second signal ({signal}), stopping immediately");
             // All acknowledged messages are on disk.
             std::process::exit(1)
@@ -125,6 +146,7 @@ async fn run_node(
     config: &Config,
     apps: &[App],
     reloader: &Reloader,
+    arguments: &Arguments,
     mut hangups: Hangups,
     stop: &CancellationToken,
 ) -> anyhow::Result<()> {
@@ -150,7 +172,15 @@ async fn run_node(
     }
 
     let reloaded = node.reloaded();
-    let mut announced = pin!(banner::announce(config, apps, address, admin).fuse());
+    let hub = node.hub();
+    let announce = async move {
+        if arguments.temporary {
+            temporary::announce(config, address, &hub).await
+        } else {
+            banner::announce(config, apps, address, admin).await
+        }
+    };
+    let mut announced = pin!(announce.fuse());
     let mut running = pin!(node.run(stop.clone()));
     loop {
         tokio::select! {

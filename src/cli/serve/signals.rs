@@ -2,10 +2,15 @@
 
 use std::{
     io::{self, IsTerminal as _},
+    os::unix::process::parent_id,
     thread,
+    time::Duration,
 };
 use tokio::signal::unix::{Signal, SignalKind, signal};
 use tokio_util::sync::CancellationToken;
+
+/// How often a node checks whether its parent process has ended.
+const PARENT_INTERVAL: Duration = Duration::from_millis(100);
 
 /// SIGTERM and SIGINT.
 pub(super) struct StopSignals {
@@ -54,12 +59,25 @@ impl Hangups {
     }
 }
 
-/// Shuts down when standard input is closed. This happens when the parent process ends, even if it is killed.
+/// Shuts down when the parent process ends, even if it is killed. The system then assigns another parent.
 pub(super) fn stop_with_parent(stop: CancellationToken) -> io::Result<()> {
+    let parent = parent_id();
     let wait = move || {
-        // An error also means that the parent process has ended.
-        let _ = io::copy(&mut io::stdin().lock(), &mut io::sink());
+        while parent_id() == parent {
+            thread::sleep(PARENT_INTERVAL);
+        }
         stop.cancel();
     };
     thread::Builder::new().name("parent".into()).spawn(wait).map(|_| ())
+}
+
+/// Shuts down when standard input is closed. A pipe closes when the process at its other end ends, even if
+/// that is not the direct parent.
+pub(super) fn stop_with_input(stop: CancellationToken) -> io::Result<()> {
+    let wait = move || {
+        // An error also means that the other process has ended.
+        let _ = io::copy(&mut io::stdin().lock(), &mut io::sink());
+        stop.cancel();
+    };
+    thread::Builder::new().name("input".into()).spawn(wait).map(|_| ())
 }
