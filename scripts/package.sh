@@ -1,14 +1,16 @@
 #!/usr/bin/env bash
-# Builds a tarball and a Debian package for this machine's architecture, and prints their paths.
+# Builds a tarball, a Debian package, an npm package and a wheel of the program for this machine, and prints their paths.
 #
 #     scripts/package.sh [BINARY]
 #
 # BINARY: a program that is already built from this checkout. Default: the one that scripts/build-dist.sh builds.
-# Needs Cargo, dpkg-deb and binutils. PACKAGE_DIR sets the output directory, and PACKAGE_MAX_MB the largest size of the program.
+# Needs Cargo, dpkg-deb and binutils, and pip for the wheel. PACKAGE_DIR sets the output directory, and PACKAGE_MAX_MB the largest size
+# of the program. PACKAGE_QUICK=1 compresses little, for tests.
 set -euo pipefail
 binary=${1:+$(realpath "$1")}
 output=${PACKAGE_DIR:+$(realpath -m "$PACKAGE_DIR")}
 cd "$(dirname "$0")/.."
+source scripts/test/install.sh
 
 target=${CARGO_TARGET_DIR:-$PWD/target}
 output=${output:-$target/packages}
@@ -18,8 +20,14 @@ trap 'rm -rf "$work"' EXIT
 umask 022
 # Archives of the same commit and program are identical.
 export SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git log -1 --format=%ct 2>/dev/null || date +%s)}
+gzip_level=9
+if [ -n "${PACKAGE_QUICK:-}" ]; then
+    gzip_level=1
+    export DPKG_DEB_COMPRESSOR_TYPE=gzip DPKG_DEB_COMPRESSOR_LEVEL=1
+fi
 
 strip -o "$work/hongyan" "$binary"
+chmod 755 "$work/hongyan"
 size=$(stat -c %s "$work/hongyan")
 max=${PACKAGE_MAX_MB:-60}
 if [ "$size" -ge $((max * 1000000)) ]; then
@@ -27,7 +35,15 @@ if [ "$size" -ge $((max * 1000000)) ]; then
     exit 1
 fi
 version=$("$work/hongyan" --version | cut -d ' ' -f 2)
+# The oldest version that the program runs with. Empty if it does not use glibc.
+glibc=$(objdump -p "$work/hongyan" | sed -n 's/.*GLIBC_\([0-9.]*\)$/\1/p' | sort -V | tail -1)
 scripts/package/notices.sh "$work/licenses"
+
+# archive DIRECTORY FILE: packs this directory of $work, and prints the path of the archive.
+archive() {
+    tar -C "$work" --sort=name --owner=0 --group=0 --numeric-owner --mtime="@$SOURCE_DATE_EPOCH" -c "$1" | gzip -n "-$gzip_level" >"$output/$2"
+    echo "$output/$2"
+}
 
 # completion PROGRAM SHELL FILE
 completion() {
@@ -35,7 +51,7 @@ completion() {
     env -i "$1" --config /dev/null completions "$2" >"$3"
 }
 
-# The files that both packages have. Arguments: the prefix, and the directory for zsh within it.
+# The files that the tarball and the Debian package have. Arguments: the prefix, and the directory for zsh within it.
 common_files() {
     local doc=$1/share/doc/hongyan name
     install -D -m 755 "$work/hongyan" "$1/bin/hongyan"
@@ -57,14 +73,12 @@ tarball() {
     name=hongyan-$version-linux-$(uname -m)
     common_files "$work/$name" site-functions
     install -D -m 644 -t "$work/$name/lib/systemd/system" config/hongyan.service
-    tar -C "$work" --sort=name --owner=0 --group=0 --numeric-owner --mtime="@$SOURCE_DATE_EPOCH" -czf "$output/$name.tar.gz" "$name"
-    echo "$output/$name.tar.gz"
+    archive "$name" "$name.tar.gz"
 }
 
 debian() {
-    local root=$work/debian architecture glibc
+    local root=$work/debian architecture
     architecture=$(dpkg --print-architecture)
-    glibc=$(objdump -p "$work/hongyan" | sed -n 's/.*GLIBC_\([0-9.]*\)$/\1/p' | sort -V | tail -1)
     common_files "$root/usr" vendor-completions
     # postinst copies it to /etc. If the package had it there, dpkg would ask about an edited file in each upgrade.
     install -D -m 644 -t "$root/usr/share/hongyan" config/hongyan.toml
@@ -92,6 +106,44 @@ END
     echo "$output/hongyan_${version}_$architecture.deb"
 }
 
+npm_package() {
+    local root=$work/package cpu
+    cpu=$(uname -m | sed 's/x86_64/x64/; s/aarch64/arm64/')
+    install -D -m 755 -t "$root/bin" "$work/hongyan" scripts/package/npm/hongyan.js
+    install -D -m 644 -t "$root/licenses" "$work"/licenses/*
+    install -m 644 -t "$root" scripts/package/README.md
+    cat >"$root/package.json" <<END
+{
+  "name": "hongyan-server",
+  "version": "$version",
+  "description": "The program of Hongyan, a self-hosted instant-messaging server",
+  "type": "module",
+  "bin": { "hongyan": "bin/hongyan.js" },
+  "engines": { "node": ">=$NODE_VERSION" },
+  "os": ["linux"],
+  "cpu": ["$cpu"],
+  "libc": ["$([ -n "$glibc" ] && echo glibc || echo musl)"],
+  "preferUnplugged": true
+}
+END
+    archive package "hongyan-server-$version-linux-$cpu.tgz"
+}
+
+wheel() {
+    local platform=linux library=$target/python-wheel
+    if ! python3 -m pip --version >/dev/null 2>&1; then
+        echo "The wheel is not built, because python3 with pip is missing." >&2
+        return
+    fi
+
+    # The program needs only glibc and libgcc_s, which PEP 600 allows.
+    [ -z "$glibc" ] || platform=manylinux_$(cut -d . -f 1,2 <<<"$glibc" | tr . _)
+    python_tools scripts/package/requirements.txt "$library" >&2
+    PYTHONPATH=$library python3 scripts/package/build-wheel.py "$work/hongyan" "$work/licenses" "$version" "${platform}_$(uname -m)" "$output"
+}
+
 mkdir -p "$output"
 tarball
 debian
+npm_package
+wheel

@@ -1,12 +1,15 @@
 #!/usr/bin/env bash
 # Installs Hongyan outside the checkout in each supported way, and exchanges a message.
 #
-#     scripts/test-packages.sh [tarball] [debian] [guide] [crates] [git]
+#     scripts/test-packages.sh [tarball] [debian] [guide] [npm] [wheel] [node] [php] [python] [crates] [git]
 #
 # Default: all. `crates` and `git` compile the last commit. PACKAGE_BINARY names a built program for the others.
 # `guide` follows docs/install.md, cluster.md and https.md, and needs nginx and pebble. With the absolute path of an earlier release's program in
 # PACKAGE_PREVIOUS, its first node begins with that. It and `debian` need root. They install into overlays of the system's directories,
 # so the machine does not change.
+# `npm` and `wheel` start the program with npx and uvx, and print the time from the packed file to a delivered message. To measure it with the
+# compression of a release, set PACKAGE_QUICK to an empty value.
+# `node`, `php` and `python` install a package for back ends, and run the examples of docs/testing.md.
 set -euo pipefail
 binary=${PACKAGE_BINARY:+$(realpath "$PACKAGE_BINARY")}
 cd "$(dirname "$0")/.."
@@ -15,8 +18,10 @@ source scripts/test/install.sh
 npm_packages tests/support
 
 root=$PWD
-# The default, xz, takes long.
-export DPKG_DEB_COMPRESSOR_TYPE=gzip DPKG_DEB_COMPRESSOR_LEVEL=1
+target=${CARGO_TARGET_DIR:-$root/target}
+export PACKAGE_QUICK=${PACKAGE_QUICK-1} DPKG_DEB_COMPRESSOR_TYPE=gzip DPKG_DEB_COMPRESSOR_LEVEL=1
+# The packages for back ends have to find the installed program.
+unset HY_PROGRAM
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
@@ -28,9 +33,9 @@ build_packages() {
     [ -d "$work/packages" ] || PACKAGE_DIR=$work/packages scripts/package.sh ${binary:+"$binary"} >/dev/null
 }
 
-# check_notices PREFIX: the notices name the linked crates, and have the licences of their C code.
+# check_notices DIRECTORY: the notices name the linked crates, and have the licences of their C code.
 check_notices() {
-    local notices=$1/share/doc/hongyan/licenses/crates.txt expected
+    local notices=$1/licenses/crates.txt expected
     for expected in '^=== tokio ' '^=== fjall ' '^--- aws-lc-sys-.*/aws-lc/LICENSE$' '^--- tikv-jemalloc-sys-.*/jemalloc/COPYING$' 'Jason Evans'; do
         grep -q -e "$expected" "$notices" || { echo "$notices lacks $expected" >&2; return 1; }
     done
@@ -45,7 +50,7 @@ test_tarball() {
     mkdir "$work/local"
     tar -C "$work/local" --strip-components=1 -xzf "$work"/packages/*.tar.gz
     test -s "$work/local/lib/systemd/system/hongyan.service"
-    check_notices "$work/local"
+    check_notices "$work/local/share/doc/hongyan"
     bash -ec 'source "$1"; complete -p hongyan' - "$work/local/share/bash-completion/completions/hongyan" >/dev/null
     bash -ec 'source "$1"; complete -p hongyanctl' - "$work/local/share/bash-completion/completions/hongyanctl" >/dev/null
     exchange "$work/local/bin/hongyan" --config "$work/local/share/doc/hongyan/examples/hongyan.toml" --data "$work/local/data" --set backup.to=
@@ -117,7 +122,7 @@ test_debian() {
     build_packages
     # dpkg can be configured not to install documentation, so this looks into the package.
     dpkg-deb --extract "$work"/packages/*.deb "$work/extracted"
-    check_notices "$work/extracted/usr"
+    check_notices "$work/extracted/usr/share/doc/hongyan"
     isolated install_debian
 }
 
@@ -127,6 +132,81 @@ test_guide() {
     else
         result="skipped, because nginx or pebble is not installed"
     fi
+}
+
+# timed_exchange COMMAND...: the command installs the program, and runs it.
+timed_exchange() {
+    local began=${EPOCHREALTIME/[.,]/}
+    exchange "$@"
+    echo "$kind: $(((${EPOCHREALTIME/[.,]/} - began) / 1000)) ms to install the package, start a node, deliver a message and stop"
+}
+
+# Nothing here looks for Hongyan's own packages in a registry.
+test_npm() {
+    local installed status=0
+    build_packages
+    # npx passes a signal only to its shell. Unlike dash, bash replaces itself with the command.
+    timed_exchange env HOME="$work" npm_config_update_notifier=false npm_config_script_shell=bash \
+        npx --yes --offline --cache "$work/npx" --package "$(echo "$work"/packages/*.tgz)" hongyan --data "$work/npx-data"
+
+    installed=$(echo "$work"/npx/_npx/*/node_modules)
+    check_notices "$installed/hongyan-server"
+    "$installed/.bin/hongyan" --no-such-option 2>/dev/null || status=$?
+    [ "$status" = 2 ]
+}
+
+test_wheel() {
+    build_packages
+    python_tools scripts/package/test-requirements.txt "$target/python-uv"
+    timed_exchange env HOME="$work" "$target/python-uv/bin/uvx" --quiet --offline --no-index --python "$(python3 -c 'import sys; print(sys.executable)')" \
+        --from "$(echo "$work"/packages/*.whl)" hongyan --data "$work/uvx-data"
+}
+
+# in_site COMMAND...: runs it in the directory of a site that is tested.
+in_site() {
+    mkdir -p "$work/site"
+    (cd "$work/site" && "$@")
+}
+
+npm_install() {
+    in_site npm install --prefix . --silent --prefer-offline --no-audit --no-fund "$@"
+}
+
+install_program_with_npm() {
+    build_packages
+    [ -e "$work/site/node_modules/.bin/hongyan" ] || npm_install --save-dev "$work"/packages/*.tgz
+}
+
+test_node() {
+    install_program_with_npm
+    # The scripts build only types, and files for browsers. tests/browser covers those.
+    (cd sdk/js && npm pack --silent --ignore-scripts --pack-destination "$work" >/dev/null)
+    npm_install "$work"/hongyan-*.tgz
+    in_site node "$root/scripts/package/examples.js" Node.js
+}
+
+test_php() {
+    if ! has composer || ! has phpunit; then
+        result="skipped, because Composer or PHPUnit is not installed"
+        return
+    fi
+
+    local -x COMPOSER_HOME=$work/composer COMPOSER_ALLOW_SUPERUSER=1
+    install_program_with_npm
+    echo '{"repositories": {"packagist.org": false}}' >"$work/site/composer.json"
+    in_site composer config repositories.hongyan '{"type": "path", "url": "'"$root"'/sdk/php", "options": {"symlink": false}}'
+    in_site composer require --quiet --no-interaction --no-audit hongyan/hongyan
+    in_site node "$root/scripts/package/examples.js" PHP
+}
+
+test_python() {
+    local environment=$work/venv
+    build_packages
+    python3 -m venv --without-pip "$environment"
+    python3 -m pip --python "$environment/bin/python" install --quiet --disable-pip-version-check --no-compile \
+        "$root/sdk/python" "$work"/packages/*.whl pytest==9.2.0
+    check_notices "$(echo "$environment"/lib/*/site-packages/hongyan_server-*.dist-info)"
+    PATH=$environment/bin:$PATH in_site node "$root/scripts/package/examples.js" Python
 }
 
 test_crates() {
@@ -149,9 +229,9 @@ test_git() {
     exchange "$work/from-git/bin/hongyan" --data "$work/from-git/data"
 }
 
-[ $# -gt 0 ] || set -- tarball debian guide crates git
+[ $# -gt 0 ] || set -- tarball debian guide npm wheel node php python crates git
 for kind in "$@"; do
-    declare -F "test_$kind" >/dev/null || { echo "$kind: must be tarball, debian, guide, crates or git" >&2; exit 2; }
+    declare -F "test_$kind" >/dev/null || { echo "$kind: must be tarball, debian, guide, npm, wheel, node, php, python, crates or git" >&2; exit 2; }
     result=passed
     "test_$kind"
     echo "$kind: $result"

@@ -19,11 +19,13 @@ jobs:
       - name: Compare the tag with the version
         run: grep --line-regexp --fixed-strings "version = \"${GITHUB_REF_NAME#v}\"" Cargo.toml
       # The image's program is built on Debian 12, so the packages run there, too.
+      # The npm package and the wheel are only attached to the release. No registry gets them.
       - name: Build the image and the packages
         run: |
           docker build --build-arg PROGRAM=trained --tag "hongyan:$GITHUB_REF_NAME" .
           docker cp "$(docker create "hongyan:$GITHUB_REF_NAME"):/usr/local/bin/hongyan" "$RUNNER_TEMP/hongyan"
           scripts/package.sh "$RUNNER_TEMP/hongyan"
+          ls target/packages/*.{tar.gz,deb,tgz,whl}
           docker save --output "target/packages/hongyan-${GITHUB_REF_NAME#v}-image-$(uname -m).tar" "hongyan:$GITHUB_REF_NAME"
           gzip target/packages/*.tar
       - uses: actions/upload-artifact@v4
