@@ -4,6 +4,7 @@
  */
 
 import { UNKNOWN_USERS, file } from '../support/migrate.js';
+import { callPlain } from '../../support/server-api.js';
 import { RongClient, encode } from '../support/rong-client.js';
 import { newId } from '../support/wire.js';
 
@@ -77,6 +78,19 @@ export function api(path, fields) {
     const answer = await scene.stage.backend.try(path, scene.fill(fields));
     if (answer.messageUID) scene.values.MESSAGE = answer.messageUID;
     return { isDone: answer.code === 200, answer };
+  });
+}
+
+/** A plain call, such as `users/put`. */
+export function plainCall(name, fields) {
+  return new Step('api', `api/${name}`, async (scene) => {
+    const { node, backend } = scene.stage;
+    try {
+      return { isDone: true, answer: await callPlain(node, name, scene.fill(fields), { app: backend }) };
+    } catch (failure) {
+      if (!failure.status) throw failure;
+      return { isDone: false, answer: { error: failure.error, message: failure.message } };
+    }
   });
 }
 

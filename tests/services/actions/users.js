@@ -13,6 +13,7 @@ import {
   imported,
   operation,
   operator,
+  plainCall,
   say,
 } from './steps.js';
 
@@ -52,6 +53,7 @@ export const USERS = [
     action: 'register a user',
     ways: [
       api('user/getToken', { userId: 'di', name: 'Diana' }),
+      plainCall('users/put', { id: 'di', name: 'Diana' }),
       operation('users.invite', { users: [{ id: 'di', name: 'Diana' }] }),
       command('invite', '--user di --name Diana'),
       command('token', '--user di --name Diana'),
@@ -67,6 +69,7 @@ export const USERS = [
       api('user/profile/set', { ...BO, userProfile: { name: 'Robert' } }).but(NO_OPERATOR),
       api('user/refresh', { ...BO, name: 'Robert' }).but(NO_OPERATOR),
       api('user/getToken', { ...BO, name: 'Robert' }).but(NO_OPERATOR),
+      plainCall('users/put', { id: 'bo', name: 'Robert' }).but(NO_OPERATOR),
     ],
     effects: { userNames: 'Robert', events: ['profile.changed bo by bo'] },
   },
@@ -92,7 +95,7 @@ export const USERS = [
   {
     action: 'ban a user',
     given: BO_OWNS,
-    ways: [BAN, ...operator('ban')],
+    ways: [BAN, plainCall('users/ban', { id: 'bo' }), ...operator('ban')],
     until: isKicked,
     effects: { admission: 'banned', frames: { kick: 'bo' } },
     audit: 'users.ban user=bo',
@@ -100,20 +103,20 @@ export const USERS = [
   {
     action: 'lift a ban',
     given: [BAN],
-    ways: [api('user/unblock', BO), ...operator('unban')],
+    ways: [api('user/unblock', BO), plainCall('users/unban', { id: 'bo' }), ...operator('unban')],
     effects: { admission: 'welcome' },
     audit: 'users.unban user=bo',
   },
   {
     action: "reset a user's name and picture",
     given: [api('user/refresh', { ...BO, name: 'Rude' })],
-    ways: operator('reset-profile'),
+    ways: [plainCall('users/put', { id: 'bo', name: null, picture: null }), ...operator('reset-profile')],
     effects: { userNames: '', events: ['profile.changed bo'] },
     audit: 'users.reset-profile user=bo',
   },
   {
     action: 'sign a user out',
-    ways: operator('sign-out'),
+    ways: [plainCall('users/signOut', { id: 'bo' }), ...operator('sign-out')],
     until: isKicked,
     effects: { admission: 'token_expired', frames: { kick: 'bo' } },
     audit: 'users.sign-out user=bo',
@@ -153,6 +156,7 @@ export const USERS = [
     ways: [
       api('user/erase', BO),
       api('user/delusers', BO),
+      plainCall('users/erase', { id: 'bo' }),
       api('user/deactivate', BO).but(
         because('server-api.md', 'The id is refused until `user/reactivate`', { admission: 'banned' }),
       ),
