@@ -14,7 +14,6 @@ use std::{collections::BTreeMap, sync::Arc, time::Duration};
 #[derive(Clone)]
 pub(super) struct Sheet {
     pub app: Arc<str>,
-    pub day: Day,
     /// The name of its record: the day, a slash and a random number. No other sheet has it, so a node never
     /// overwrites what it has counted before a restart, a restore or the loss of its disk.
     pub name: Arc<str>,
@@ -24,7 +23,7 @@ pub(super) struct Sheet {
 impl Sheet {
     fn new(app: &str, day: Day) -> Self {
         let number = getrandom::u64().unwrap_or_else(|_| crate::now().0);
-        Self { app: app.into(), day, name: format!("{day}/{number:016x}").into(), tally: Tally::default() }
+        Self { app: app.into(), name: format!("{day}/{number:016x}").into(), tally: Tally::default() }
     }
 }
 
