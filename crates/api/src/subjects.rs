@@ -26,6 +26,9 @@ pub fn plain(services: &Arc<Services>) -> Vec<Subject> {
         "Users" {
             plain::users: Put, Ban, Unban, SignOut, Erase, Unread;
         }
+        "Conversations" {
+            plain::conversations: Put, Update, Get, List, Remove;
+        }
         "Chatrooms" {
             plain::rooms: Put, Remove;
         }
