@@ -1,7 +1,7 @@
 /** HTTP requests to a node: the server API, and the routes for users. None of them throws. */
 
 import { request } from 'node:http';
-import { signedHeaders } from '../../support/signing.js';
+import { proofHeaders, signedHeaders } from '../../support/signing.js';
 import { ifLate, until } from '../../support/wait.js';
 import { Outcome } from './outcome.js';
 
@@ -52,6 +52,14 @@ export async function call(node, path, fields, app = APP) {
   const pairs = Object.entries(fields).flatMap(([name, value]) => [value ?? []].flat().map((one) => [name, one]));
   const headers = { ...signedBy(app), 'content-type': 'application/x-www-form-urlencoded' };
   return outcomeOf(await http(node, 'POST', `/${path}.json`, { headers, body: `${new URLSearchParams(pairs)}` }));
+}
+
+/** Makes a plain call, such as `messages/send`. The code of a refusal is its HTTP status. */
+export async function callPlain(node, name, fields) {
+  const route = `/api/${name}`;
+  const body = JSON.stringify(fields);
+  const headers = { ...proofHeaders(APP, { route, body }), 'content-type': 'application/json' };
+  return outcomeOf(await http(node, 'POST', route, { headers, body }));
 }
 
 /** A request with a user's token. */

@@ -13,6 +13,9 @@ import { hasSubject } from './subjects.js';
  * @property {boolean} [isSecret] `permission` must not reveal it
  */
 
+const NON_MEMBER = 'a non-member has written';
+const NO_FRIEND = 'is not from a friend';
+
 export const rule = (reason, applies, ...facts) => ({ reason, applies, steps: facts.map((fact) => fact.step) });
 
 const secret = (one) => ({ ...one, isSecret: true });
@@ -53,7 +56,7 @@ export function contactRules(model, node, from, to) {
     secret(rule('its receiver has blocked', and(bound, blocks.at(node)), blocks)),
     secret(rule('a white list excludes', and(bound, hasList.at(node), not(listed.at(node))), hasList, listed)),
     rule('a muted user has written', and(bound, muted.at(node)), muted),
-    rule('is not from a friend', and(bound, friendsOnly.at(node), not(friends.at(node))), friendsOnly, friends),
+    rule(NO_FRIEND, and(bound, friendsOnly.at(node), not(friends.at(node))), friendsOnly, friends),
   ];
 }
 
@@ -65,10 +68,20 @@ export function writingRules(model, node, from, conversation) {
   const muted = model.fact('muted in', from, conversation);
   return [
     conversation.hasMembers
-      ? rule('a non-member has written', not(member.at(node)), member)
+      ? rule(NON_MEMBER, not(member.at(node)), member)
       : rule('a banned user has written', banned.at(node), banned),
     rule('a muted user has written', muted.at(node), muted),
     secret((conversation.kind === KIND.discussion ? discussionRule : pairRule)(model, node, from, conversation)),
+  ];
+}
+
+/** The rules of `messages/send`. Its sender needs no membership and no friendship. */
+export function plainSendingRules(model, node, from, conversation) {
+  const isWaived = ({ reason }) => [NON_MEMBER, NO_FRIEND].includes(reason);
+  const denials = ['banned', 'removed'].map((name) => model.fact(name, from));
+  return [
+    ...writingRules(model, node, from, conversation).filter((one) => !isWaived(one)),
+    ...denials.map((fact) => rule('is from a banned or removed user', fact.at(node), fact)),
   ];
 }
 

@@ -13,7 +13,7 @@ import { write } from './writing.js';
 const KEYS_PER_FRAME = 10;
 
 /** A recent message that the subject has received or sent. If all nodes are healthy, all of them have it afterwards. */
-async function anyMessage(step, isWanted = () => true) {
+export async function anyMessage(step, isWanted = () => true) {
   const isCertain = ({ id, body }) =>
     id && body?.accepted === YES && body.repeats === NO && body.audience.get(step.subject) === YES;
   const isAmendable = ({ conversation }) => conversation.kind === KIND.private || conversation.hasMembers;
@@ -28,7 +28,7 @@ const ownMessage = (step, isWanted = () => true) =>
   anyMessage(step, (message) => message.from === step.subject && isWanted(message));
 
 /** Writes a text that amends `message`. `request` takes the text's phrase. */
-async function amend(step, node, message, fields, request) {
+export async function amend(step, node, message, fields, request) {
   const { model, subject } = step;
   const text = model.write(step, { author: subject, message, ...fields });
   const lock = {

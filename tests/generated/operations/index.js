@@ -33,6 +33,7 @@ import { JOINING } from './joining.js';
 import { LINKS } from './links.js';
 import { MESSAGES } from './messages.js';
 import { MODERATION } from './moderation.js';
+import { PLAIN } from './plain.js';
 import { REQUESTS } from './requests.js';
 import { RULES, setWord } from './rules.js';
 import { STREAMS } from './streams.js';
@@ -44,6 +45,7 @@ export { keepWriting } from './messages.js';
 export const OPERATIONS = [
   ...MESSAGES,
   ...CHANGES,
+  ...PLAIN,
   ...STREAMS,
   ...CALLS,
   ...MEMBERS,

@@ -45,10 +45,11 @@ export function newMessage(step, from, conversation, node) {
 /**
  * Sends the request that stores `text` as the body of its message. The outcome has the message's `id`.
  *
- * @param {{node: object, only?: object[], byClient?: boolean, isOrdinary?: boolean}} context
- *   `only`: the receivers of a directed message. `isOrdinary`: only a rule may refuse it
+ * @param {{node: object, only?: object[], byClient?: boolean, isOrdinary?: boolean, ownRules?: () => object[]}} context
+ *   `only`: the receivers of a directed message. `isOrdinary`: only a rule may refuse it. `ownRules`: the rules
+ *   of a call of the back end
  */
-export async function store(step, text, { node, only, byClient, isOrdinary }, request) {
+export async function store(step, text, { node, only, byClient, isOrdinary, ownRules = () => [] }, request) {
   const { model } = step;
   const { message, author } = text;
   const full = () => ({ reason: 'a full node has accepted', applies: truth(node.state === 'full'), steps: [] });
@@ -57,7 +58,7 @@ export async function store(step, text, { node, only, byClient, isOrdinary }, re
     directedRule(model, node, author, message.conversation, only),
     ...writingRules(model, node, author, message.conversation),
   ];
-  const rules = () => [full(), ...(byClient ? clientRules() : [])];
+  const rules = () => [full(), ...(byClient ? clientRules() : ownRules())];
   const isKept = (account) =>
     byClient && only && account !== author ? not(isOmitted(model, node, author, account)) : YES;
   const audience = () => {

@@ -4,12 +4,13 @@
 
 import { constants, inflateRawSync } from 'node:zlib';
 import { ulidTime } from '../../../sdk/js/ulid.js';
-import { call, http } from '../clients/http.js';
+import { call, callPlain, http } from '../clients/http.js';
 import { operate } from '../clients/operator.js';
 import { MAYBE } from '../model/logic.js';
 import { marksIn } from '../model/markers.js';
 import { KIND } from '../model/model.js';
 import { OBEYS, isCertainlyVisible, stepsOf } from '../model/visibility.js';
+import { placeOf } from '../operations/plain.js';
 import { Unreadable } from './check.js';
 import { PAGE_SIZES, conversationsOf } from './clients.js';
 
@@ -31,6 +32,16 @@ function query(check, account, conversation) {
     const startTime = pageToken ? previous.startTime : (previous?.data.at(-1).msgTime ?? Date.now() + HOUR_MS);
     const page = check.need(await call(check.node, QUERIES[kind], { ...fields, startTime, pageToken }), QUERIES[kind]);
     return page.data.length > 0 ? { ...page, startTime } : undefined;
+  });
+}
+
+/** All pages of `messages/list`. A group that was dismissed, or has lost all its members, has none. */
+function list(check, account, conversation) {
+  const fields = { ...placeOf(conversation, account), limit: check.random.pick(PAGE_SIZES) };
+  return check.pages(async (previous) => {
+    if (previous?.next === null) return undefined;
+    const outcome = await callPlain(check.node, 'messages/list', { ...fields, after: previous?.next });
+    return outcome.code === '404' && conversation.hasMembers ? undefined : check.need(outcome, 'messages/list');
   });
 }
 
@@ -80,6 +91,23 @@ export const BACK_END = [
           (text) => ['message', 'edit'].includes(text.role) && kinds.includes(text.conversation.kind),
         );
       }, check.model.accounts),
+  },
+  {
+    name: 'messages/list',
+    obeys: OBEYS.state,
+    inFailure: true,
+    read: (check) =>
+      check.forEachAccount(
+        async (account) => {
+          const pages = new Map();
+          for (const conversation of conversationsOf(check.model, account, Object.keys(QUERIES).map(Number)))
+            pages.set(conversation, await list(check, account, conversation));
+          const isListed = (text) =>
+            ['message', 'edit'].includes(text.role) && pages.get(text.conversation)?.length > 0;
+          check.compare(account, marksIn(JSON.stringify([...pages.values()])), isListed);
+        },
+        [check.random.pick(check.model.accounts)],
+      ),
   },
   {
     name: 'hourly log',
