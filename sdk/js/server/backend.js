@@ -2,6 +2,8 @@
 
 import { env } from 'node:process';
 import { callApi } from './call.js';
+import { Conversations, Files, Messages, Rooms, Users } from './methods.js';
+import { PlainApi } from './plain-api.js';
 import { signToken } from './token.js';
 import { verifyWebhook } from './webhook.js';
 
@@ -10,7 +12,7 @@ import { verifyWebhook } from './webhook.js';
  * @property {string} [url] The address of a node. Default: the variable `HY_URL`, or `http://127.0.0.1:8080`.
  * @property {string} [key] The app's key. Default: the variable `HY_KEY`.
  * @property {string} [secret] The app's secret. Default: the variable `HY_SECRET`.
- * @property {number} [timeout] How long a call may take, in milliseconds. Default: 10,000.
+ * @property {number} [timeout] How long each attempt of a call may take, in milliseconds. Default: 10,000.
  */
 
 /** @typedef {{url: string, key: string, secret: string, timeout: number}} App */
@@ -19,6 +21,8 @@ import { verifyWebhook } from './webhook.js';
 export class Backend {
   /** @type {App} */
   #app;
+  /** @type {PlainApi} */
+  #api;
 
   /** @param {BackendOptions} [options] */
   constructor({
@@ -36,6 +40,18 @@ export class Backend {
     if (!(timeout > 0)) throw new TypeError('The timeout must be more than 0.');
 
     this.#app = { url: url.replace(/\/+$/, ''), key, secret, timeout };
+    this.#api = new PlainApi(this.#app);
+
+    /** @readonly */
+    this.users = new Users(this.#api);
+    /** @readonly */
+    this.conversations = new Conversations(this.#api);
+    /** @readonly */
+    this.messages = new Messages(this.#api);
+    /** @readonly */
+    this.files = new Files(this.#api);
+    /** @readonly */
+    this.rooms = new Rooms(this.#api);
   }
 
   /** The address of the node, without a slash at its end. */
@@ -55,7 +71,17 @@ export class Backend {
   }
 
   /**
-   * Calls the server API once, and returns its response. Rejects with a `CallError` if the call fails.
+   * Returns the app's usage by day, and its total.
+   *
+   * @param {import('./types.js').Period} period
+   * @returns {Promise<import('./types.js').Usage>}
+   */
+  usage(period) {
+    return this.#api.send('usage/get', { ...period });
+  }
+
+  /**
+   * Makes one of RongCloud's calls once, and returns its response. Rejects with a `CallError` if the call fails.
    *
    * @param {string} path such as `group/join`
    * @param {object} [fields] its parameters, with lists, booleans and objects as they are
@@ -72,7 +98,7 @@ export class Backend {
    *
    * @param {string | Uint8Array} body exactly as it has arrived
    * @param {import('./webhook.js').RequestHeaders} headers
-   * @returns {Record<string, any>[]}
+   * @returns {import('./events.js').WebhookEvent[]}
    */
   verifyWebhook(body, headers) {
     return verifyWebhook(this.#app.secret, body, headers);

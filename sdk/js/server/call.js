@@ -1,54 +1,11 @@
-/** Calls of the server API. A call is never repeated, because a failed one may have had an effect. */
+/** RongCloud's calls. Such a call is never repeated, because a failed one may have had an effect. */
 
-import { createHash, randomUUID } from 'node:crypto';
+import { CallError } from './call-error.js';
+import { fileRequest, jsonRequest, notFromNode, oldNode, post } from './request.js';
 
 const SUCCESS = 200;
-const NO_ANSWER = 0;
-
-/** A call has failed. */
-export class CallError extends Error {
-  name = 'CallError';
-
-  /**
-   * @param {string} path
-   * @param {number} code
-   * @param {string} reason
-   * @param {{cause?: unknown}} [options]
-   */
-  constructor(path, code, reason, options) {
-    super(`${path} failed with code ${code}: ${reason}`, options);
-    /** The node's code, or 0 if no node has answered. After 0 and 1000, the call may have had an effect. */
-    this.code = code;
-    /** The node's message, or why there is no answer. */
-    this.reason = reason;
-  }
-}
-
-/** @param {import('./backend.js').App} app */
-function signedHeaders({ key, secret }) {
-  const nonce = randomUUID();
-  const timestamp = String(Date.now());
-  const signature = createHash('sha1').update(`${secret}${nonce}${timestamp}`).digest('hex');
-  return { 'App-Key': key, 'Nonce': nonce, 'Timestamp': timestamp, 'Signature': signature };
-}
-
-/** With a file, the fields are in the query. @param {object} fields @param {Uint8Array | undefined} file */
-function encode(fields, file) {
-  if (file === undefined) return { query: '', type: 'application/json', body: JSON.stringify(fields) };
-
-  const given = Object.entries(fields).filter(([, value]) => value != null);
-  return { query: `?${new URLSearchParams(given)}`, type: 'application/octet-stream', body: new Uint8Array(file) };
-}
-
-/** @param {string} text */
-function parseAnswer(text) {
-  try {
-    const answer = JSON.parse(text);
-    return Number.isInteger(answer?.code) ? answer : undefined;
-  } catch {
-    return undefined;
-  }
-}
+/** What a node before 0.7 answers to a proof. */
+const NEEDS_OLD_SIGNATURE = 'the header nonce is missing or empty.';
 
 /**
  * @param {import('./backend.js').App} app
@@ -65,29 +22,12 @@ export async function callApi(app, path, fields, file) {
     throw new TypeError('file/upload needs the bytes of a file, and other calls take none.');
   }
 
-  const { query, type, body } = encode(fields, file);
-  const headers = { ...signedHeaders(app), 'Content-Type': type };
-  const signal = AbortSignal.timeout(app.timeout);
+  const route = `/${path}.json`;
+  const request = hasFile ? fileRequest(path, route, fields, file) : jsonRequest(path, route, JSON.stringify(fields));
+  const { status, answer } = await post(app, request);
 
-  let response;
-  let text;
-  try {
-    // A redirect would pass the signature to another host.
-    response = await fetch(`${app.url}/${path}.json${query}`, {
-      method: 'POST',
-      headers,
-      body,
-      signal,
-      redirect: 'manual',
-    });
-    text = await response.text();
-  } catch (cause) {
-    const error = /** @type {Error & {cause?: Error}} */ (cause);
-    throw new CallError(path, NO_ANSWER, `no answer: ${error.cause?.message || error.message}`, { cause });
-  }
-
-  const answer = parseAnswer(text);
-  if (!answer) throw new CallError(path, NO_ANSWER, `the answer with status ${response.status} is not from a node`);
-  if (answer.code !== SUCCESS) throw new CallError(path, answer.code, String(answer.errorMessage ?? ''));
-  return answer;
+  if (!answer || !Number.isInteger(answer.code)) throw notFromNode(path, status);
+  if (answer.code === SUCCESS) return answer;
+  if (answer.errorMessage === NEEDS_OLD_SIGNATURE) throw oldNode(path, answer.code);
+  throw new CallError(path, answer.code, String(answer.errorMessage ?? ''));
 }

@@ -44,15 +44,23 @@ function asText(value) {
 /**
  * Returns the text of a message, or `''` if it has none. A user has written it, so escape it in HTML.
  *
- * @param {{objectName?: string, msgType?: string, classname?: string, type?: string, content?: unknown,
- *   plainText?: string, message?: object}} message from a webhook, the server API or the SDK; or an event that has one
+ * @param {{objectName?: string, msgType?: string, classname?: string, type?: string | number, content?: unknown,
+ *   text?: string, plainText?: string, message?: object} | import('./events.js').WebhookEvent} message from a webhook,
+ *   the server API or the SDK; or an event that has one
  * @returns {string}
  */
 export function messageText(message) {
+  return textOf(message);
+}
+
+/** @param {Record<string, any>} message @returns {string} */
+function textOf(message) {
   if (Array.isArray(message)) throw new TypeError('Pass one message or event, not a list.');
-  if (typeof message.message === 'object' && message.message) return messageText(message.message);
+  if (typeof message.message === 'object' && message.message) return textOf(message.message);
   // The node adds this to a message in Markdown.
   if (typeof message.plainText === 'string') return message.plainText;
+  // A message of the plain calls.
+  if (typeof message.text === 'string' && !message.objectName) return message.text;
 
   const className = message.objectName ?? message.msgType ?? message.classname ?? message.type ?? '';
   const content = members(message.content);

@@ -43,7 +43,7 @@ function parseEvents(body) {
  * @param {string} secret
  * @param {string | Uint8Array} body
  * @param {RequestHeaders} headers
- * @returns {Record<string, any>[]}
+ * @returns {import('./events.js').WebhookEvent[]}
  */
 export function verifyWebhook(secret, body, headers) {
   if (typeof body !== 'string' && !(body instanceof Uint8Array)) {

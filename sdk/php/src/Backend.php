@@ -7,19 +7,33 @@ namespace Hongyan;
 use InvalidArgumentException;
 use SensitiveParameter;
 
-/** Acts for one app: makes tokens, calls the server API and verifies webhooks. */
+/**
+ * Acts for one app: makes tokens, calls the server API and verifies webhooks.
+ *
+ * Pass the fields of a call as named arguments. An omitted field keeps its value, and `null` removes it.
+ *
+ * @phpstan-import-type Usage from Types
+ * @phpstan-import-type WebhookEvent from Events
+ */
 final class Backend
 {
     /** The address of the node, without a slash at its end. */
     public readonly string $url;
 
+    public readonly Users $users;
+    public readonly Conversations $conversations;
+    public readonly Messages $messages;
+    public readonly Files $files;
+    public readonly Rooms $rooms;
+
     private readonly App $app;
+    private readonly PlainApi $api;
 
     /**
      * @param ?string $url The address of a node. Default: the variable `HY_URL`, or `http://127.0.0.1:8080`.
      * @param ?string $key The app's key. Default: the variable `HY_KEY`.
      * @param ?string $secret The app's secret. Default: the variable `HY_SECRET`.
-     * @param float $timeout How long a call waits for the node, in seconds.
+     * @param float $timeout How long each attempt of a call waits for the node, in seconds.
      */
     public function __construct(
         ?string $url = null,
@@ -46,6 +60,13 @@ final class Backend
 
         $this->url = rtrim($url, '/');
         $this->app = new App($this->url, $key, $secret, $timeout);
+        $this->api = new PlainApi($this->app);
+
+        $this->users = new Users($this->api);
+        $this->conversations = new Conversations($this->api);
+        $this->messages = new Messages($this->api);
+        $this->files = new Files($this->api);
+        $this->rooms = new Rooms($this->api);
     }
 
     /**
@@ -69,7 +90,24 @@ final class Backend
     }
 
     /**
-     * Calls the server API once, and returns its response.
+     * Returns the app's usage by day, and its total. Days are in UTC.
+     *
+     * @param string|Omitted $month Such as `2027-01`.
+     * @param string|Omitted $from Instead of a month: the first day, such as `2027-01-01`.
+     * @param string|Omitted $to The last day.
+     * @return Usage
+     * @throws CallError
+     */
+    public function usage(
+        string|Omitted $month = Omitted::Value,
+        string|Omitted $from = Omitted::Value,
+        string|Omitted $to = Omitted::Value,
+    ): array {
+        return $this->api->send('usage/get', get_defined_vars());
+    }
+
+    /**
+     * Makes one of RongCloud's calls once, and returns its response.
      *
      * @param string $path Such as `group/join`.
      * @param array<string, mixed> $fields Its parameters, with lists, booleans and objects as they are.
@@ -87,7 +125,7 @@ final class Backend
      *
      * @param string $body Exactly as it has arrived.
      * @param iterable<string, string|list<?string>> $headers
-     * @return list<array<string, mixed>>
+     * @return list<WebhookEvent>
      * @throws WebhookError Unless a node has signed the request in the last five minutes.
      */
     public function verifyWebhook(string $body, iterable $headers): array

@@ -24,6 +24,12 @@ final class Json
         return json_decode($repaired, true, flags: JSON_BIGINT_AS_STRING);
     }
 
+    /** PHP would encode an empty array, or one with the keys 0, 1, 2, as a list. Other values stay as they are. */
+    public static function object(mixed $value): mixed
+    {
+        return is_array($value) ? (object) $value : $value;
+    }
+
     public static function encode(mixed $value): string
     {
         try {

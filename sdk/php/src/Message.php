@@ -39,6 +39,10 @@ final class Message
         if (is_string($message['plainText'] ?? null)) {
             return $message['plainText'];
         }
+        // A message of the plain calls.
+        if (is_string($message['text'] ?? null) && !isset($message['objectName'])) {
+            return $message['text'];
+        }
 
         $class = $message['objectName'] ?? $message['msgType'] ?? $message['classname'] ?? '';
         $content = self::members($message['content'] ?? null);

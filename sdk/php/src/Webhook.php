@@ -15,7 +15,7 @@ final class Webhook
 
     /**
      * @param iterable<string, string|list<?string>> $headers
-     * @return list<array<string, mixed>>
+     * @return list<mixed> The events. `Backend` declares their shapes.
      */
     public static function verify(App $app, string $body, iterable $headers): array
     {

@@ -10,8 +10,20 @@ import { testPackage } from '../support/back-ends/suite.js';
 
 const site = new Site();
 
-testPackage(site, { name: 'PHP', interpreter: 'php', script: 'driver.php', skip: needs('php') });
-testPackage(site, { name: 'Python', interpreter: 'python3', script: 'driver.py', skip: needs('python3') });
+testPackage(site, {
+  name: 'PHP',
+  interpreter: 'php',
+  script: 'driver.php',
+  types: 'php/src/Types.php',
+  skip: needs('php'),
+});
+testPackage(site, {
+  name: 'Python',
+  interpreter: 'python3',
+  script: 'driver.py',
+  types: 'python/src/hongyan/types.py',
+  skip: needs('python3'),
+});
 
 test('PHP names a text that was cut within a character', { skip: needs('php') }, () => {
   const code = `

@@ -1,12 +1,16 @@
 import os
 import re
 from collections.abc import Mapping
-from typing import Any
+from typing import Any, cast
 
 from ._app import App
 from ._call import call_api
+from ._methods import Conversations, Files, Messages, Rooms, Users
+from ._plain_api import OMITTED, Omitted, PlainApi
 from ._token import Scope, sign_token
 from ._webhook import Headers, verify_webhook
+from .events import WebhookEvent
+from .types import Usage
 
 
 class Backend:
@@ -16,7 +20,7 @@ class Backend:
         url: The address of a node. Default: the variable `HY_URL`, or `http://127.0.0.1:8080`.
         key: The app's key. Default: the variable `HY_KEY`.
         secret: The app's secret. Default: the variable `HY_SECRET`.
-        timeout: How long a call waits for the node, in seconds.
+        timeout: How long each attempt of a call waits for the node, in seconds.
     """
 
     def __init__(
@@ -39,6 +43,13 @@ class Backend:
             raise ValueError("The timeout must be more than 0.")
 
         self._app = App(url.rstrip("/"), key, secret, timeout)
+        self._api = PlainApi(self._app)
+
+        self.users = Users(self._api)
+        self.conversations = Conversations(self._api)
+        self.messages = Messages(self._api)
+        self.files = Files(self._api)
+        self.rooms = Rooms(self._api)
 
     @property
     def url(self) -> str:
@@ -66,8 +77,20 @@ class Backend:
         """
         return sign_token(self._app, user_id, name, picture, scope, expires_in, push_expires_in)
 
+    def usage(
+        self, *, month: str | Omitted = OMITTED, from_: str | Omitted = OMITTED, to: str | Omitted = OMITTED
+    ) -> Usage:
+        """Returns the app's usage by day, and its total. Days are in UTC.
+
+        Args:
+            month: Such as `2027-01`.
+            from_: Instead of a month: the first day, such as `2027-01-01`.
+            to: The last day.
+        """
+        return cast(Usage, self._api.send("usage/get", {"month": month, "from": from_, "to": to}))
+
     def call(self, path: str, fields: Mapping[str, Any] | None = None, file: bytes | None = None) -> dict[str, Any]:
-        """Calls the server API once, and returns its response. Raises `CallError` if the call fails.
+        """Makes one of RongCloud's calls once, and returns its response. Raises `CallError` if the call fails.
 
         Args:
             path: Such as `group/join`.
@@ -76,7 +99,7 @@ class Backend:
         """
         return call_api(self._app, path, fields or {}, file)
 
-    def verify_webhook(self, body: bytes | str, headers: Headers) -> list[dict[str, Any]]:
+    def verify_webhook(self, body: bytes | str, headers: Headers) -> list[WebhookEvent]:
         """Returns the events of a webhook's request.
 
         Raises `WebhookError` unless a node has signed the request in the last five minutes.
@@ -84,4 +107,4 @@ class Backend:
         Args:
             body: Exactly as it has arrived.
         """
-        return verify_webhook(self._app.secret, body, headers)
+        return cast(list[WebhookEvent], verify_webhook(self._app.secret, body, headers))

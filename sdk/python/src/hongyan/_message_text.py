@@ -31,6 +31,9 @@ def message_text(message: Mapping[str, Any]) -> str:
     # The node adds this to a message in Markdown.
     if isinstance(plain := message.get("plainText"), str):
         return plain
+    # A message of the plain calls.
+    if isinstance(given := message.get("text"), str) and not message.get("objectName"):
+        return given
 
     class_name = message.get("objectName") or message.get("msgType") or message.get("classname") or ""
     content = members(message.get("content"))

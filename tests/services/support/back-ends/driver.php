@@ -16,6 +16,26 @@ function time(): int
     return $GLOBALS['request']['now'] ?? \time();
 }
 
+/** Records a pause of the package, in seconds, instead of waiting. */
+function usleep(int $microseconds): void
+{
+    $GLOBALS['pauses'][] = $microseconds / 1e6;
+}
+
+function runMethod(Backend $backend, array $request, ?string $file): mixed
+{
+    $names = explode('.', $request['method']);
+    $owner = count($names) > 1 ? $backend->{$names[0]} : $backend;
+    $first = $file ?? $request['id'] ?? null;
+    return $owner->{end($names)}(...($first === null ? [] : [$first]), ...$request['fields'] ?? []);
+}
+
+function prove(array $request): string
+{
+    $app = new App('', $request['signer']['key'], $request['signer']['secret'], 1);
+    return Proof::make($app, $request['route'], $request['query'], $request['body'], $request['time'], $request['nonce']);
+}
+
 function answer(array $request): array
 {
     try {
@@ -25,11 +45,13 @@ function answer(array $request): array
             'url' => $backend->url,
             'token' => $backend->token($request['userId'], ...$request['options'] ?? []),
             'call' => $backend->call($request['path'], $request['fields'] ?? [], $file),
+            'method' => runMethod($backend, $request, $file),
+            'proof' => prove($request),
             'webhook' => $backend->verifyWebhook($request['body'], $request['headers']),
             'text' => Message::text($request['message']),
         }];
     } catch (CallError $error) {
-        $details = ['code' => $error->getCode(), 'reason' => $error->reason];
+        $details = ['code' => $error->getCode(), 'kind' => $error->kind, 'reason' => $error->reason];
         return ['error' => 'call', 'message' => $error->getMessage()] + $details;
     } catch (WebhookError $error) {
         return ['error' => 'webhook', 'message' => $error->getMessage()];
@@ -40,5 +62,7 @@ function answer(array $request): array
 
 while ($line = fgets(STDIN)) {
     $request = json_decode($line, true, flags: JSON_THROW_ON_ERROR);
-    echo json_encode(answer($request), JSON_THROW_ON_ERROR), "\n";
+    $pauses = [];
+    $answer = answer($request);
+    echo json_encode($answer + ['pauses' => $pauses], JSON_THROW_ON_ERROR), "\n";
 }

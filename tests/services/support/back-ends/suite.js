@@ -2,20 +2,17 @@
 
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
-import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { jwtVerify } from 'jose';
 import { linesOf } from '../../../support/lines.js';
-import { freePort } from '../../../support/ports.js';
 import { until } from '../../../support/wait.js';
 import { group } from '../apps.js';
 import { say, to } from '../wire.js';
-
-const SDK = join(import.meta.dirname, '../../../../sdk');
-export const VECTORS = JSON.parse(readFileSync(join(SDK, 'back-end-vectors.json'), 'utf8'));
+import { testCoverage } from './coverage.js';
+import { testMethods } from './methods.js';
+import { testTransport } from './transport.js';
+import { SDK, VECTORS } from './vectors.js';
 
 /** A process that runs requests with one of the packages. It starts for the first request. */
 class Driver {
@@ -72,6 +69,12 @@ function testVectors(name, driver, options) {
     assert.equal(ids.size, VECTORS.tokens.length);
   });
 
+  test(`${name}: the proofs of the vectors`, options, async () => {
+    for (const { about, proof, ...input } of VECTORS.proofs) {
+      assert.equal(await driver.value({ job: 'proof', app: {}, signer: app, ...input }), proof, about);
+    }
+  });
+
   test(`${name}: the webhooks of the vectors`, options, async () => {
     for (const { about, events, refusal, ...input } of VECTORS.webhooks) {
       const { value, error, message } = await driver.ask({ job: 'webhook', app: {}, now, ...input });
@@ -93,50 +96,6 @@ function testVectors(name, driver, options) {
       assert.equal(error, 'argument', about);
       assert.match(message, new RegExp(names, 'i'), about);
     }
-  });
-}
-
-/** How a node or its proxy can fail, and the code and reason that the caller gets. */
-const FAILURES = {
-  busy: [(response) => response.writeHead(500).end('{"code":1000,"errorMessage":"busy."}'), 1000, /^busy\.$/],
-  refused: [(response) => response.end('{"code":1015,"errorMessage":"not kept."}'), 1015, /^not kept\.$/],
-  gateway: [(response) => response.writeHead(502).end('<h1>Bad Gateway</h1>'), 0, /status 502/],
-  page: [(response) => response.end('null'), 0, /status 200/],
-  redirect: [(response) => response.writeHead(307, { location: '/page' }).end(), 0, /status 307/],
-  closed: [(response) => response.destroy(), 0, /^no answer/],
-  silent: [() => {}, 0, /^no answer/, { timeout: 0.2 }],
-};
-
-function testFailures(name, driver, options) {
-  test(`${name}: a failed call has a code and a reason, and is not repeated`, options, async (t) => {
-    const paths = [];
-    const server = createServer((request, response) => {
-      paths.push(request.url);
-      const [fail] = FAILURES[request.url.split('/')[1]];
-      request.resume().on('end', () => fail(response));
-    });
-    await once(server.listen(await freePort(), '127.0.0.1'), 'listening');
-    t.after(() => server.close().closeAllConnections());
-
-    for (const [failure, [, code, reason, settings]] of Object.entries(FAILURES)) {
-      const url = `http://127.0.0.1:${server.address().port}/${failure}`;
-      const answer = await driver.ask({ job: 'call', app: { url, ...settings }, path: 'group/join' });
-      assert.deepEqual([answer.error, answer.code], ['call', code], failure);
-      assert.match(answer.reason, reason, failure);
-      assert.equal(answer.message, `group/join failed with code ${code}: ${answer.reason}`);
-    }
-
-    // On a busy machine, the short timeout can end a call before it is sent.
-    const silent = '/silent/group/join.json';
-    const expected = Object.keys(FAILURES).map((failure) => `/${failure}/group/join.json`);
-    assert.deepEqual(paths.includes(silent) ? paths : [...paths, silent], expected);
-
-    const unreachable = await driver.ask({
-      job: 'call',
-      app: { url: `http://127.0.0.1:${await freePort()}` },
-      path: 'group/join',
-    });
-    assert.deepEqual([unreachable.error, unreachable.code], ['call', 0]);
   });
 }
 
@@ -202,16 +161,19 @@ function testRealNode(name, driver, options, site) {
     });
     assert.deepEqual([incomplete.code, incomplete.reason], [1002, 'groupId is required.']);
     const stranger = await driver.ask({ job: 'call', app: { ...credentials, secret: 'wrong' }, path: 'user/query' });
-    assert.deepEqual([stranger.code, stranger.reason], [1004, 'the signature is wrong.']);
+    assert.equal(stranger.code, 1004);
+    assert.match(stranger.reason, /proof.* is wrong/i);
   }
 
   site.test(`${name}: a real node takes its tokens and calls, and sends it webhooks`, settings, story, options);
 }
 
-/** Declares all tests of one package. `script` is its driver in this directory. */
-export function testPackage(site, { name, interpreter, script, skip }) {
+/** Declares all tests of one package. `script` is its driver in this directory, and `types` its file with the results. */
+export function testPackage(site, { name, interpreter, script, types, skip }) {
   const driver = new Driver(interpreter, script);
   testVectors(name, driver, { skip });
-  testFailures(name, driver, { skip });
+  testTransport(name, driver, { skip });
+  testCoverage(name, types, { skip }, site);
+  testMethods(name, driver, { skip }, site);
   testRealNode(name, driver, { skip }, site);
 }

@@ -1,0 +1,122 @@
+/** What the typed methods take and return. Times are in milliseconds since 1970. */
+
+/** @typedef {string | number} Id The node returns an integer as a string. */
+
+/**
+ * @typedef {object} Paging
+ * @property {string | null} [after] The `next` of the previous page.
+ * @property {number} [limit] The most entries of a page.
+ */
+
+/**
+ * @typedef {object} User
+ * @property {string} id
+ * @property {string | null} name
+ * @property {string | null} picture
+ * @property {boolean} banned
+ * @property {number | null} bannedUntil `null` unless the user has a ban that ends.
+ */
+
+/**
+ * @typedef {object} UnreadConversation
+ * @property {string} [conversation]
+ * @property {string} [with] The other user of a private chat.
+ * @property {number} unread
+ * @property {boolean} muted
+ */
+
+/** @typedef {{total: number, conversations: UnreadConversation[], next: string | null}} UnreadPage */
+
+/** @typedef {'read' | 'write' | 'moderate'} Role */
+
+/**
+ * @template R
+ * @typedef {Record<string, R> | Map<Id, R>} Members The roles by user id.
+ */
+
+/**
+ * @typedef {object} ConversationFields
+ * @property {string | null} [title]
+ * @property {string | null} [text] A line below the title.
+ * @property {string | null} [picture] The URL of a picture.
+ * @property {string | null} [link] The URL of what the conversation is about.
+ * @property {boolean | null} [readOnly]
+ */
+
+/**
+ * @typedef {object} ConversationSummary
+ * @property {string} id
+ * @property {string | null} title
+ * @property {string | null} text
+ * @property {string | null} picture
+ * @property {string | null} link
+ * @property {boolean} readOnly
+ */
+
+/** @typedef {ConversationSummary & {members: Record<string, Role>, next: string | null}} Conversation */
+
+/** @typedef {{conversations: (ConversationSummary & {role?: Role})[], next: string | null}} ConversationPage */
+
+/**
+ * Where a message is: in a conversation, in a chatroom, or in the private chat of `from` and `to`.
+ *
+ * @typedef {{conversation: Id, room?: undefined, to?: undefined, from?: Id}
+ *   | {room: Id, conversation?: undefined, to?: undefined, from?: Id}
+ *   | {to: Id, from: Id, conversation?: undefined, room?: undefined}} Place
+ */
+
+/**
+ * @typedef {object} NewMessage
+ * @property {Id} from The sender.
+ * @property {string | null} [text] The text, or the caption of a file.
+ * @property {string | null} [file] The `id` of an uploaded file.
+ * @property {boolean | null} [markdown] Whether chats format the text.
+ * @property {boolean | null} [notice] Whether it is a grey line in the middle of the chat.
+ * @property {string | null} [replyTo] The id of a message.
+ * @property {string | null} [type] A message class of your own.
+ * @property {object | null} [content] The content for `type`.
+ * @property {string | null} [key] A further call with this key in the same place returns the first message.
+ */
+
+/** @typedef {{url: string, name: string, size: number, type: string}} Attachment */
+
+/** @typedef {Attachment & {id: string}} UploadedFile */
+
+/**
+ * @typedef {object} Message
+ * @property {string} id
+ * @property {string} [conversation]
+ * @property {string} [room]
+ * @property {string} [to]
+ * @property {string} from
+ * @property {number} time
+ * @property {string} text A user wrote it, so escape it in HTML.
+ * @property {Attachment | null} file
+ * @property {string} type
+ * @property {Record<string, any> | null} content
+ * @property {boolean} edited
+ * @property {boolean} deleted
+ */
+
+/** @typedef {{messages: Message[], next: string | null}} MessagePage */
+
+/** @typedef {{id: string, slowMode: number, readOnly: boolean}} Room */
+
+/**
+ * A month such as `2027-01`, or the first and the last day such as `2027-01-31`. Days are in UTC.
+ *
+ * @typedef {{month: string, from?: undefined, to?: undefined} | {from: string, to: string, month?: undefined}} Period
+ */
+
+/**
+ * @typedef {object} UsageFigures
+ * @property {number} messages
+ * @property {number} activeUsers A total counts each user once.
+ * @property {number} newUsers
+ * @property {number} fileBytes
+ * @property {number} callMinutes
+ */
+
+/** @typedef {{days: (UsageFigures & {day: string})[], total: UsageFigures}} Usage */
+
+export {};

@@ -1,0 +1,109 @@
+<?php
+
+declare(strict_types=1);
+
+namespace Hongyan;
+
+/**
+ * One request to a node, and the failures that all calls have in common.
+ *
+ * @internal
+ */
+final class Request
+{
+    public const NO_ANSWER = 0;
+
+    /** @param string $path The name of the call in errors. */
+    private function __construct(
+        public readonly string $path,
+        private readonly string $route,
+        private readonly string $query,
+        private readonly string $type,
+        private readonly string $body,
+    ) {
+    }
+
+    /** @param array<string, mixed> $fields */
+    public static function json(string $path, string $route, array $fields): self
+    {
+        return new self($path, $route, '', 'application/json', Json::encode((object) $fields));
+    }
+
+    /**
+     * With a file, the fields are in the query.
+     *
+     * @param array<string, mixed> $fields
+     */
+    public static function file(string $path, string $route, array $fields, string $bytes): self
+    {
+        return new self($path, $route, http_build_query($fields, '', '&'), 'application/octet-stream', $bytes);
+    }
+
+    /**
+     * Sends the request with a new proof.
+     *
+     * @return array{int, ?array<string, mixed>} The status, and the body if it is a JSON object.
+     */
+    public function post(App $app): array
+    {
+        $url = $app->url . $this->route . ($this->query === '' ? '' : "?$this->query");
+        $options = [
+            'method' => 'POST',
+            'header' => $this->headers($app),
+            'content' => $this->body,
+            'timeout' => $app->timeout,
+            'ignore_errors' => true,
+            // A redirect would pass the request to another host.
+            'follow_location' => 0,
+        ];
+
+        // PHP reports a failure as a warning, which frameworks turn into exceptions of their own.
+        set_error_handler(function (int $level, string $warning): never {
+            throw $this->noAnswer('no answer: ' . preg_replace('/^\w+\(.*?\): /', '', $warning));
+        }, E_WARNING | E_NOTICE);
+        try {
+            $stream = fopen($url, 'r', false, stream_context_create(['http' => $options]));
+            assert($stream !== false);
+            $text = (string) stream_get_contents($stream);
+            $details = stream_get_meta_data($stream);
+        } finally {
+            restore_error_handler();
+        }
+
+        if ($details['timed_out']) {
+            throw $this->noAnswer('no answer: timed out');
+        }
+        $statusLine = $details['wrapper_data'][0] ?? '';
+        $status = (int) (explode(' ', $statusLine)[1] ?? 0);
+        return [$status, str_starts_with($text, '{') ? Json::parse($text) : null];
+    }
+
+    public function notFromNode(int $status): CallError
+    {
+        return $this->noAnswer("the answer with status $status is not from a node");
+    }
+
+    public function oldNode(int $code): CallError
+    {
+        $reason = 'the node is older than this package. Upgrade all nodes to 0.7 or later.';
+        return new CallError($this->path, $code, $reason, 'old_node');
+    }
+
+    private function noAnswer(string $reason): CallError
+    {
+        return new CallError($this->path, self::NO_ANSWER, $reason, 'no_answer');
+    }
+
+    /** @return list<string> */
+    private function headers(App $app): array
+    {
+        $time = (int) (microtime(true) * 1000);
+        $proof = Proof::make($app, $this->route, $this->query, $this->body, $time, bin2hex(random_bytes(16)));
+        return [
+            "App-Key: $app->key",
+            "Hongyan-Proof: $proof",
+            "Content-Type: $this->type",
+            'Content-Length: ' . strlen($this->body),
+        ];
+    }
+}

@@ -1,0 +1,126 @@
+"""What the typed methods take and return. Times are in milliseconds since 1970.
+
+Python 3.10 lacks `NotRequired`, so the keys that can be absent are in a base class.
+"""
+
+from collections.abc import Mapping
+from typing import Any, Literal, TypeAlias, TypedDict, TypeVar
+
+Id: TypeAlias = str | int
+"""The node returns an integer as a string."""
+
+Role: TypeAlias = Literal["read", "write", "moderate"]
+
+_R = TypeVar("_R")
+Members: TypeAlias = Mapping[str, _R] | Mapping[int, _R] | Mapping[Id, _R]
+"""The roles by user id."""
+
+# A class cannot declare keys that are keywords.
+HasFrom = TypedDict("HasFrom", {"from": str})
+MayHaveWith = TypedDict("MayHaveWith", {"with": str}, total=False)
+
+
+class User(TypedDict):
+    id: str
+    name: str | None
+    picture: str | None
+    banned: bool
+    bannedUntil: int | None
+
+
+class _UnreadConversation(TypedDict, total=False):
+    conversation: str
+
+
+class UnreadConversation(MayHaveWith, _UnreadConversation):
+    unread: int
+    muted: bool
+
+
+class UnreadPage(TypedDict):
+    total: int
+    conversations: list[UnreadConversation]
+    next: str | None
+
+
+class ConversationSummary(TypedDict):
+    id: str
+    title: str | None
+    text: str | None
+    picture: str | None
+    link: str | None
+    readOnly: bool
+
+
+class Conversation(ConversationSummary):
+    members: dict[str, Role]
+    next: str | None
+
+
+class PutConversation(Conversation):
+    left: list[str]
+
+
+class ListedConversation(ConversationSummary, total=False):
+    role: Role
+
+
+class ConversationPage(TypedDict):
+    conversations: list[ListedConversation]
+    next: str | None
+
+
+class Attachment(TypedDict):
+    url: str
+    name: str
+    size: int
+    type: str
+
+
+class UploadedFile(Attachment):
+    id: str
+
+
+class _Message(TypedDict, total=False):
+    conversation: str
+    room: str
+    to: str
+
+
+class Message(HasFrom, _Message):
+    id: str
+    time: int
+    text: str
+    file: Attachment | None
+    type: str
+    content: dict[str, Any] | None
+    edited: bool
+    deleted: bool
+
+
+class MessagePage(TypedDict):
+    messages: list[Message]
+    next: str | None
+
+
+class Room(TypedDict):
+    id: str
+    slowMode: int
+    readOnly: bool
+
+
+class UsageFigures(TypedDict):
+    messages: int
+    activeUsers: int
+    newUsers: int
+    fileBytes: int
+    callMinutes: int
+
+
+class UsageDay(UsageFigures):
+    day: str
+
+
+class Usage(TypedDict):
+    days: list[UsageDay]
+    total: UsageFigures
