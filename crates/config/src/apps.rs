@@ -40,6 +40,8 @@ pub struct App {
     pub rules: crate::policy::Rules,
     /// Whether users can report messages. `auto`: with the preset `public`, or with the webhook `reports`.
     pub reports: Switch,
+    /// What is hidden or refused in the texts of its users.
+    pub masks: crate::masks::Masks,
 }
 
 impl fmt::Debug for App {
@@ -93,7 +95,7 @@ impl App {
 
     /// All invalid fields and the reasons. The reasons never contain the secret.
     #[must_use]
-    pub fn problems(&self) -> Vec<(&'static str, &'static str)> {
+    pub fn problems(&self) -> Vec<(&'static str, String)> {
         let mut problems = Vec::new();
         if !is_name(&self.key) {
             problems.push(("key", "must be 1 to 64 letters, digits or - _ ."));
@@ -109,7 +111,9 @@ impl App {
         problems.extend(self.oidc.problems());
         problems.extend(self.contacts.problems());
         problems.extend(self.rules.problems());
-        problems
+
+        let of_masks = self.masks.problems().into_iter().map(|why| ("masks", why));
+        problems.into_iter().map(|(field, why)| (field, why.to_owned())).chain(of_masks).collect()
     }
 }
 

@@ -46,7 +46,7 @@ pub enum AppsFileError {
         /// Name of the field.
         field: &'static str,
         /// Describes the allowed values.
-        why: &'static str,
+        why: String,
     },
     /// Another app has the same key.
     #[error("an app with the key {0} already exists")]

@@ -22,6 +22,7 @@ pub mod former;
 pub mod keys;
 mod load;
 pub mod logging;
+pub mod masks;
 mod mesh;
 mod network;
 mod origins;

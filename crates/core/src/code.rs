@@ -1,6 +1,6 @@
 //! The codes of errors: words, close codes and HTTP statuses (`docs/protocol.md`, section 13).
 
-use crate::{refused::Refused, rights::Rule, why::Why};
+use crate::{refused::Refused, rights::Rule, text::MaskKind, why::Why};
 use serde::{Deserialize, Serialize};
 
 /// An error code.
@@ -66,10 +66,12 @@ pub enum Code {
     NoRelay,
     /// The webhook `before_send` has given no valid answer.
     CheckFailed,
+    /// A mask of the app refuses the text.
+    Contains(MaskKind),
 }
 
 impl Code {
-    /// All codes but [`Self::Policy`].
+    /// All codes but [`Self::Policy`] and [`Self::Contains`].
     const SINGLE: &[Self] = &[
         Self::BadFrame,
         Self::BadToken,
@@ -105,7 +107,8 @@ impl Code {
     /// All codes that clients can get.
     pub fn all() -> impl Iterator<Item = Self> {
         let rules = Rule::ALL.iter().filter(|rule| rule.has_code());
-        Self::SINGLE.iter().copied().chain(rules.map(|rule| Self::Policy(*rule)))
+        let of_masks = MaskKind::ALL.map(Self::Contains);
+        Self::SINGLE.iter().copied().chain(rules.map(|rule| Self::Policy(*rule))).chain(of_masks)
     }
 
     /// The word in frames, logs and metrics.
@@ -213,6 +216,7 @@ impl Code {
             Self::CallOver => ("call_over", 4403, 403),
             Self::NoRelay => ("no_relay", 4400, 400),
             Self::CheckFailed => ("check_failed", 1013, 503),
+            Self::Contains(kind) => (kind.code(), 4403, 403),
         }
     }
 }

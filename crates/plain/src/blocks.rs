@@ -8,7 +8,8 @@ const MAX_DEPTH: usize = 8;
 const MAX_FORMULA_LINES: usize = 30;
 
 /// The plain form of Markdown: a line for each of its lines that has words.
-pub(crate) fn plain_form(markdown: &str) -> String {
+#[must_use]
+pub fn plain_form(markdown: &str) -> String {
     let markdown = markdown.replace("\r\n", "\n");
     let lines: Vec<_> = markdown.split(['\n', '\r']).collect();
     let text = Reader { lines: &lines, depth: 0 }.read();

@@ -8,6 +8,8 @@ mod blocks;
 mod inline;
 mod marks;
 
+pub use blocks::plain_form;
+
 use hongyan_core::model::{
     Content, Message,
     json::{parse_content, scalar},

@@ -34,7 +34,7 @@ impl Failure {
     pub const fn of(error: &ClientError, kind: Kind) -> Self {
         Self(match (error.code, kind) {
             (Code::Blocked | Code::NotFriends, _) => 405,
-            (Code::Sensitive, _) => Self::SENSITIVE.0,
+            (Code::Sensitive | Code::Contains(_), _) => Self::SENSITIVE.0,
             (Code::NotMember, Kind::Chatroom) => Self::NOT_IN_ROOM.0,
             (Code::NotMember, _) => 22_406,
             (Code::Muted, Kind::Chatroom) => 23_408,

@@ -155,6 +155,14 @@ impl Differences {
             }
         }
 
+        // Only files can have brought such masks: commands refuse them.
+        if self.apps.hub.level() < config::masks::LEVEL {
+            let with_masks = self.apps.all().into_iter().filter(|(app, _)| !app.masks.is_empty());
+            problems.extend(with_masks.map(|(app, _)| {
+                format!("the app {} has masks, which nodes of release 0.6 ignore. Upgrade all nodes", app.key)
+            }));
+        }
+
         let others = self.others.lock().clone();
         if others.is_empty() {
             return problems;

@@ -68,6 +68,8 @@ pub struct App {
     pub calls: config::calls::Settings,
     /// The rules for its clients.
     pub policy: Policy,
+    /// What is hidden or refused in the texts of its users.
+    pub masks: config::masks::Masks,
 }
 
 impl From<&config::App> for App {
@@ -80,6 +82,7 @@ impl From<&config::App> for App {
             contacts: app.contacts.clone(),
             calls: app.calls,
             policy: app.client_policy(),
+            masks: app.masks.clone(),
             ..Self::new(&app.key, &app.secret)
         }
     }
@@ -100,6 +103,7 @@ impl App {
             contacts: config::contacts::Settings::default(),
             calls: config::calls::Settings::default(),
             policy: Policy::trusted(),
+            masks: config::masks::Masks::default(),
         }
     }
 
