@@ -176,6 +176,7 @@ impl Services {
     pub fn reference(&self) -> Reference {
         let subjects = [
             subjects::plain(&self.api),
+            vec![self.files.plain_api()],
             subjects::of_users(&self.api),
             vec![self.words.api()],
             subjects::of_conversations(&self.api),

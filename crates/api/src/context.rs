@@ -1,7 +1,9 @@
 //! What the calls for users, groups, chatrooms and messages can use.
 
 use super::users::registrations::Registrations;
-use crate::{broadcasts::Broadcasts, message_logs::MessageLogs, users::erasure::Erasure};
+use crate::{
+    broadcasts::Broadcasts, message_logs::MessageLogs, plain::messages::keys, users::erasure::Erasure,
+};
 use hongyan_api_framework::call;
 use hongyan_api_framework::error::ApiError;
 use hongyan_config::Config;
@@ -24,6 +26,8 @@ pub struct Services {
     /// What each app has used, by day.
     pub usage: Arc<Usage>,
     pub(crate) files: Arc<dyn FileStore>,
+    /// The keys of plain messages.
+    pub(crate) keys: Arc<keys::Keys>,
     /// The users of each app in the order of their registration, for lists.
     pub(crate) registrations: Arc<Registrations>,
 }
@@ -44,6 +48,7 @@ impl Services {
             message_logs: MessageLogs::new(hub, apps, i32::from(config.api.timezone) * 60),
             usage: Usage::new(hub, peers),
             files,
+            keys: keys::Keys::new(hub),
             registrations: Arc::default(),
         })
     }
@@ -51,6 +56,7 @@ impl Services {
     /// Starts the background work.
     pub fn tasks(&self, tasks: &mut Supervisor) {
         tasks.spawn("registrations", &self.registrations, Registrations::run);
+        tasks.spawn("key_expiry", &self.keys, keys::Keys::expire);
         tasks.spawn("erasure", &self.erasure, Erasure::run);
         tasks.spawn("broadcasts", &self.broadcasts, Broadcasts::run);
         tasks.spawn("usage", &self.usage, Usage::run);

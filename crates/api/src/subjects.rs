@@ -29,6 +29,10 @@ pub fn plain(services: &Arc<Services>) -> Vec<Subject> {
         "Conversations" {
             plain::conversations: Put, Update, Get, List, Remove;
         }
+        "Messages" {
+            plain::messages::sending: SendMessage;
+            plain::messages: List, Edit, Delete;
+        }
         "Chatrooms" {
             plain::rooms: Put, Remove;
         }

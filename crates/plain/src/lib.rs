@@ -5,10 +5,13 @@
 //! CommonMark would turn `2*3*4` into `234`, and leave the stars in `**注意：**请看`.
 
 mod blocks;
+mod fields;
 mod inline;
 mod marks;
 
 pub use blocks::plain_form;
+
+pub use fields::{message_text, place_field};
 
 use hongyan_core::model::{
     Content, Message,
@@ -52,20 +55,24 @@ fn markdown_of(class: &str, is_streamed: bool, json: &[u8]) -> Option<String> {
         return None;
     }
 
-    // Some clients encode a content twice, and others send a bare text.
-    let content = match parse_content(json) {
-        Value::String(text) => match parse_content(&text) {
-            inner if !inner["content"].is_null() => inner,
-            _ => Value::from_iter([("content", text)]),
-        },
-        content => content,
-    };
+    let content = parse_members(json);
     let is_markdown = match scalar(&content["format"]).as_str() {
         "" if is_stream_class => content["type"] != "text",
         "" => is_streamed,
         format => format == "markdown",
     };
     is_markdown.then(|| scalar(&content["content"]))
+}
+
+/// The members of a content. Some clients encode it twice, and others send a bare text.
+fn parse_members(json: &[u8]) -> Value {
+    match parse_content(json) {
+        Value::String(text) => match parse_content(&text) {
+            inner if !inner["content"].is_null() => inner,
+            _ => Value::from_iter([("content", text)]),
+        },
+        content => content,
+    }
 }
 
 #[cfg(test)]

@@ -181,7 +181,8 @@ fn fingerprint(class: &str, content: &Content, only: &[Arc<str>]) -> u128 {
     hash([class.as_bytes(), &content.json()[..]].into_iter().chain(only.iter().map(|id| id.as_bytes())))
 }
 
-fn hash<'a>(parts: impl IntoIterator<Item = &'a [u8]>) -> u128 {
+/// A hash of several parts. Other boundaries between them give another hash.
+pub fn hash<'a>(parts: impl IntoIterator<Item = &'a [u8]>) -> u128 {
     let mut hash = Sha256::new();
     for part in parts {
         hash.update((part.len() as u64).to_be_bytes());

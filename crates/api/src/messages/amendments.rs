@@ -18,6 +18,7 @@ use hongyan_core::{
     model::{Conversation, Kind, MessageId, Timestamp, UserKey},
     read,
     replica::{self, Caller, Request, Target},
+    store::StoreError,
 };
 use serde_json::{Map, json};
 use std::time::Duration;
@@ -43,20 +44,35 @@ impl Context {
         let id =
             self.hub.message_id(by.app(), Some(conversation.id(by)), &id.0).await?.ok_or_else(unknown)?;
 
-        for _ in 0..MAX_LOOKUPS {
+        let look_up = || {
             let by = by.clone();
             let conversation = conversation.clone();
-            let lookup =
-                self.hub.read(move |view| replica::target(view, Caller::Api(0), &by, &conversation, id));
-            if let Some(target) = lookup.await? {
-                return Ok((id, target));
+            self.hub.read(move |view| replica::target(view, Caller::Api(0), &by, &conversation, id))
+        };
+        let target = self.await_message(id, look_up).await?.ok_or_else(unknown)?;
+        Ok((id, target))
+    }
+
+    /// What `look_up` finds about a message. If it finds nothing and the message is recent, waits for the
+    /// message to arrive.
+    pub(crate) async fn await_message<T, F>(
+        &self,
+        id: MessageId,
+        look_up: impl Fn() -> F,
+    ) -> Result<Option<T>, StoreError>
+    where
+        F: Future<Output = Result<Option<T>, StoreError>>,
+    {
+        for _ in 0..MAX_LOOKUPS {
+            if let Some(found) = look_up().await? {
+                return Ok(Some(found));
             }
             if self.hub.now().since(id.time()) > MAX_TRANSIT_TIME {
                 break;
             }
             tokio::time::sleep(LOOKUP_PAUSE).await;
         }
-        Err(unknown())
+        Ok(None)
     }
 
     async fn amend(&self, by: UserKey, conversation: Conversation, id: MessageId, change: Amend) -> Outcome {

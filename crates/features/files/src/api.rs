@@ -23,6 +23,12 @@ impl Files {
         let upload = Call::with(self, Upload::run).taking_file();
         ("Files", vec![upload, Call::with(self, List::run), Call::with(self, Delete::run)])
     }
+
+    /// The plain calls for files.
+    #[must_use]
+    pub fn plain_api(self: &Arc<Self>) -> Subject {
+        ("Files", vec![Call::with(self, PlainUpload::run).taking_file()])
+    }
 }
 
 shapes! {
@@ -46,6 +52,12 @@ fn owner(user: Option<UserKey>, context: &Context) -> UserKey {
 
 fn link(files: &Files, file: &FileInfo, context: &Context) -> String {
     files.link(file.id, context.base.as_str())
+}
+
+/// The members of a [`StoredFile`].
+fn stored_file(files: &Files, file: FileInfo, context: &Context) -> Fields {
+    let fields = Fields::none().with("url", link(files, &file, context));
+    fields.with("name", file.name).with("size", file.size).with("type", file.media_type)
 }
 
 call! {
@@ -79,8 +91,35 @@ impl Upload {
         let name = self.name.map(|name| name.0.to_string()).or(in_form).unwrap_or_default();
 
         let file = files.store_received(owner, &name, received).await?;
-        let fields = Fields::none().with("url", link(&files, &file, &context));
-        Ok(fields.with("name", file.name).with("size", file.size).with("type", file.media_type))
+        Ok(stored_file(&files, file, &context))
+    }
+}
+
+call! {
+    /// Stores a file. Pass its `id` to `messages/send` as `file`.
+    ///
+    /// The body is the file, and the fields are in the query. The limit is `files.max_size`. The type is
+    /// detected from the content.
+    PlainUpload("api/files/upload") {
+        /// The user who will send the file. It counts towards this user's quota.
+        from: UserKey = "from",
+        /// The name for downloads. Default: `file`.
+        name: Option<Text<255>> = "name",
+    }
+    response: { "id": String, ..StoredFile }
+    example: "{\"id\":\"5f0c…\",\"url\":\"https://im.example.com/v1/files/5f0c…\",\
+        \"name\":\"sheet.pdf\",\"size\":48213,\"type\":\"application/pdf\"}"
+}
+
+impl PlainUpload {
+    async fn run(self, context: Context, files: Arc<Files>) -> Outcome {
+        let (request, body) = context.take_body()?;
+        let received = files.receive_body(&self.from, request, body, None).await?;
+
+        let name = self.name.as_ref().map_or("", |name| &*name.0);
+        let file = files.store_received(self.from, name, received).await?;
+        let id = file.id.to_string();
+        Ok(stored_file(&files, file, &context).with("id", id))
     }
 }
 

@@ -67,8 +67,19 @@ impl Files {
     /// Receives the file of a back end's request. The limits of `owner` are checked first, if the request has
     /// a length.
     pub async fn receive(&self, owner: &UserKey, request: &Parts, body: Body) -> Result<Received> {
+        self.receive_body(owner, request, body, boundary(&request.headers)).await
+    }
+
+    /// Like [`Self::receive`]. Without the `boundary` of a form, the whole body is the file.
+    pub(super) async fn receive_body(
+        &self,
+        owner: &UserKey,
+        request: &Parts,
+        body: Body,
+        boundary: Option<String>,
+    ) -> Result<Received> {
         let mut body = source::of_body(body);
-        let received = match boundary(&request.headers) {
+        let received = match boundary {
             Some(boundary) => {
                 self.receive_form(Some(owner.clone()), Sender::BackEnd, request, &mut body, boundary).await
             }

@@ -5,7 +5,9 @@ use async_trait::async_trait;
 use axum::{http::request::Parts, response::Response};
 use futures_util::TryStreamExt as _;
 use hongyan_core::model::{Timestamp, UserKey};
-use hongyan_interfaces::files::{Code, FileError, FileId, FileInfo, FilePage, FileStore, UploadToken};
+use hongyan_interfaces::files::{
+    Code, FileError, FileId, FileInfo, FilePage, FileStore, Picture, UploadToken,
+};
 use sha2::{Digest as _, Sha256};
 use std::{net::IpAddr, sync::Arc};
 
@@ -28,6 +30,14 @@ impl FileStore for Files {
 
     async fn info(&self, id: FileId) -> Result<FileInfo, FileError> {
         Self::info(self, id).await
+    }
+
+    async fn known(&self, app: &str, ids: Vec<FileId>) -> Result<Vec<FileInfo>, FileError> {
+        Self::known(self, app, ids).await
+    }
+
+    async fn picture(self: Arc<Self>, id: FileId) -> Result<Option<Picture>, FileError> {
+        Self::picture(&self, id).await
     }
 
     async fn download_for_admin(

@@ -3,7 +3,7 @@
 //! The record's name is the id of the file. The record does not say which nodes have the bytes, so making a
 //! copy writes no record, and cannot bring back a deleted record.
 
-use super::{FileError, FileId, FileInfo, FilePage, Files, Result, index::Entry, keys::OwnKey};
+use super::{Code, FileError, FileId, FileInfo, FilePage, Files, Result, index::Entry, keys::OwnKey};
 use hongyan_core::{
     log::{FactKey, Table},
     model::{NodeId, UserKey},
@@ -180,6 +180,21 @@ impl Files {
     /// A complete file.
     pub async fn info(&self, id: FileId) -> Result<FileInfo> {
         Ok(self.complete_file(id).await?.info(id))
+    }
+
+    /// Those of these files that belong to `app`, and whose links work.
+    pub(super) async fn known(&self, app: &str, ids: Vec<FileId>) -> Result<Vec<FileInfo>> {
+        let mut files = Vec::new();
+        for id in ids {
+            match self.visible(id).await {
+                Ok(stored) if stored.state == State::Complete && stored.owner.app() == app => {
+                    files.push(stored.info(id));
+                }
+                Err(error) if !matches!(error.code, Code::NotFound | Code::Gone) => return Err(error),
+                Ok(_) | Err(_) => {}
+            }
+        }
+        Ok(files)
     }
 
     /// Up to `limit` complete files of a user, or of a [`back_end`].

@@ -41,4 +41,6 @@ pub(super) struct Shares {
     pub peers: Permits<Payer, 8>,
     /// Requests to the bucket.
     pub bucket: Permits<UserKey, 16>,
+    /// Pictures that are decoded. All users share this, because each picture can take much memory.
+    pub thumbnails: Permits<(), 1>,
 }

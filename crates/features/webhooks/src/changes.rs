@@ -61,6 +61,9 @@ impl MessageName {
 
     fn json(&self) -> Value {
         json!({
+            "id": self.id.to_string(),
+            "from": self.from,
+            (hongyan_plain::place_field(self.kind)): self.to,
             "messageUID": self.id.to_string(),
             "conversationType": self.kind.number(),
             "fromUserId": self.from,
@@ -85,6 +88,7 @@ impl MessageName {
         let content = read::quotes::shown_content(view, app, self.conversation(app), content)?;
 
         let mut fields = self.json();
+        fields["text"] = json!(hongyan_plain::message_text(message, &content));
         fields["objectName"] = json!(message.class);
         fields["content"] = json!(content.text());
         hongyan_plain::add_to(&mut fields, message, &content);

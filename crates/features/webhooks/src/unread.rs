@@ -58,14 +58,20 @@ fn entry(
     let content =
         read::quotes::shown_content(view, user.app(), item.concerned().conversation, &message.content)?;
 
+    let place = if conversation.kind.is_between_two() { "with" } else { "conversation" };
     let mut entry = json!({
         "event": "conversation.unread",
         "id": format!("{request}_{:016x}", UserId::of(user).short()),
+        "user": user.id(),
+        (place): conversation.target,
         "userId": user.id(),
         "conversationType": conversation.kind.number(),
         "targetId": conversation.target,
         "unread": unread,
         "message": {
+            "id": id.to_string(),
+            "from": message.from.id(),
+            "text": hongyan_plain::message_text(message, &content),
             "messageUID": id.to_string(),
             "fromUserId": message.from.id(),
             "source": events::source(message),

@@ -1,6 +1,6 @@
 //! Why an upload or download was refused.
 
-use hongyan_api_framework::error::{ApiError, Code as ApiCode};
+use hongyan_api_framework::error::{ApiError, Code as ApiCode, Kind};
 use hongyan_core::{replica::Refused, rights::Rule, store::StoreError};
 use hongyan_hub::peer_calls::CallError;
 use serde::{Deserialize, Serialize};
@@ -193,12 +193,14 @@ impl From<CallError> for FileError {
 
 impl From<FileError> for ApiError {
     fn from(error: FileError) -> Self {
-        let code = match error.code.http().0 {
-            500.. => ApiCode::Internal,
-            429 => ApiCode::RateLimited,
-            413 => ApiCode::TooLong,
-            _ => ApiCode::Parameter,
+        let (code, kind) = match error.code.http().0 {
+            500.. => (ApiCode::Internal, Kind::Unavailable),
+            429 => (ApiCode::RateLimited, Kind::RateLimited),
+            413 => (ApiCode::TooLong, Kind::TooLarge),
+            404 | 410 => (ApiCode::Parameter, Kind::NotFound),
+            403 => (ApiCode::Parameter, Kind::NotAllowed),
+            _ => (ApiCode::Parameter, Kind::Invalid),
         };
-        Self::new(code, format!("{error}."))
+        Self::new(code, format!("{error}.")).with_kind(kind)
     }
 }

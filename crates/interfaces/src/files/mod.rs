@@ -32,6 +32,12 @@ pub trait FileStore: Send + Sync {
     /// A complete file.
     async fn info(&self, id: FileId) -> Result<FileInfo, FileError>;
 
+    /// Those of these files that belong to `app` and have not ended. Waits for no other node.
+    async fn known(&self, app: &str, ids: Vec<FileId>) -> Result<Vec<FileInfo>, FileError>;
+
+    /// What a message needs to show a complete file as a picture. `None` if it cannot be shown as one.
+    async fn picture(self: std::sync::Arc<Self>, id: FileId) -> Result<Option<Picture>, FileError>;
+
     /// Answers a `GET` or `HEAD` request of an administrator for a file of `app`, even if the file's link no
     /// longer works and the file is kept only for a user's report.
     async fn download_for_admin(
@@ -98,6 +104,23 @@ pub struct FileInfo {
     pub media_type: String,
     /// When the upload was completed, in milliseconds since 1970.
     pub at: u64,
+}
+
+/// What a message says about a picture.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Picture {
+    /// A JPEG, PNG or WebP.
+    Still {
+        /// A small JPEG.
+        thumbnail: Vec<u8>,
+    },
+    /// A GIF, which chats show without a thumbnail.
+    Gif {
+        /// In pixels.
+        width: u32,
+        /// In pixels.
+        height: u32,
+    },
 }
 
 /// A page of files, in the order of their ids.

@@ -1,0 +1,189 @@
+//! The keys of `messages/send`, which make it safe to repeat the call for seven days.
+//!
+//! A message id begins with a time, so a key alone cannot give the id. The first call therefore writes a
+//! record with its `cid`, and only then sends the message. A repetition finds the record and uses the same
+//! `cid`, so a crash between the two steps neither loses nor doubles the message.
+//!
+//! The name of a record is `DAY/HASH`. A lookup reads one name for each day, and the expiry reads only the days
+//! that it removes. A record has neither the key, nor a text, nor the id of a user.
+//!
+//! `msgRandom` of RongCloud's calls needs no record, because a minute of history can be scanned.
+
+use super::place::Place;
+use hongyan_api_framework::sending::repeats::hash;
+use hongyan_core::{
+    access::{MAX_ID_AGE, MAX_ID_AHEAD},
+    log::{FactKey, Table},
+    model::{MessageId, Timestamp, UserKey},
+    read::records,
+    replica::Refused,
+    store::StoreError,
+    time::{DAY, HOUR, micros},
+};
+use hongyan_hub::{ActionError, Hub, follow};
+use hongyan_support::permits::Permits;
+use serde::{Deserialize, Serialize};
+use std::sync::Arc;
+use tokio::sync::OwnedSemaphorePermit;
+
+/// Records that the expiry removes at a time.
+const EXPIRY_PAGE: usize = 500;
+
+/// The key of one call.
+pub(super) struct Key {
+    /// Of the place and the key.
+    hash: u128,
+    /// Of the message. It includes the key, so that a text cannot be guessed from it alone.
+    fingerprint: u128,
+}
+
+/// The value of a record: the first call with a key.
+#[derive(Serialize, Deserialize)]
+pub(super) struct KeyUse {
+    /// When the record was written.
+    pub at: Timestamp,
+    pub cid: MessageId,
+    /// The id of the message.
+    pub id: MessageId,
+    fingerprint: u128,
+}
+
+const fn day(time: Timestamp) -> u64 {
+    time.0 / micros(DAY)
+}
+
+/// The first day whose records can still be valid.
+fn first_day(now: Timestamp) -> u64 {
+    day(now.minus(MAX_ID_AGE))
+}
+
+/// The beginning of the names of a day. Names sort by it.
+fn prefix(day: u64) -> String {
+    format!("{day:07}/")
+}
+
+impl Key {
+    /// `essence` is that of the draft. A removed conversation does not pass its keys on to a new one.
+    pub fn new(place: &Place, key: &str, from: &UserKey, essence: &[String]) -> Self {
+        let message = [key, from.id()].into_iter().chain(essence.iter().map(String::as_str));
+        Self {
+            hash: hash([&place.id.0.to_be_bytes()[..], &place.since.0.to_be_bytes()[..], key.as_bytes()]),
+            fingerprint: hash(message.map(str::as_bytes)),
+        }
+    }
+
+    fn name(&self, day: u64) -> String {
+        format!("{}{:032x}", prefix(day), self.hash)
+    }
+
+    /// The names under which a valid record can be, oldest first.
+    fn names(&self, now: Timestamp) -> impl Iterator<Item = String> {
+        (first_day(now)..=day(now.plus(MAX_ID_AHEAD))).map(|day| self.name(day))
+    }
+
+    pub const fn is_for_same_message(&self, earlier: &KeyUse) -> bool {
+        self.fingerprint == earlier.fingerprint
+    }
+
+    /// The first call with this key within the last seven days.
+    pub async fn find(&self, hub: &Hub) -> Result<Option<KeyUse>, StoreError> {
+        let now = hub.now();
+        let record = |name: String| FactKey::Record(Table::MESSAGE_KEYS, UserKey::of_cluster(), name.into());
+        let keys: Vec<_> = self.names(now).map(record).collect();
+
+        let facts = hub.read(move |view| view.store.facts_of(&keys)).await?;
+        let mut uses = facts.iter().flatten().filter_map(records::value::<KeyUse>);
+        Ok(uses.find(|earlier| now.since(earlier.at) <= MAX_ID_AGE))
+    }
+
+    /// Records that `from` sends the message with this `cid`.
+    pub async fn record(&self, hub: &Hub, from: &UserKey, cid: MessageId) -> Result<(), Refused> {
+        let at = hub.now();
+        let value = KeyUse { at, cid, id: MessageId::of(from, cid), fingerprint: self.fingerprint };
+        hub.set_record(Table::MESSAGE_KEYS, &UserKey::of_cluster(), &self.name(day(at)), Some(&value)).await
+    }
+}
+
+/// The work of a node on keys.
+pub(crate) struct Keys {
+    hub: Hub,
+    /// A lock for the hash of each key whose call is running.
+    locks: Permits<u128, 1>,
+}
+
+impl Keys {
+    pub(crate) fn new(hub: &Hub) -> Arc<Self> {
+        Arc::new(Self { hub: hub.clone(), locks: Permits::default() })
+    }
+
+    /// Waits until no other call with this key runs at this node.
+    pub(super) async fn lock(&self, key: &Key) -> OwnedSemaphorePermit {
+        self.locks.acquire(key.hash).await
+    }
+
+    /// Regularly removes the records that have expired. Never returns.
+    pub(crate) async fn expire(self: Arc<Self>) {
+        let hub = &self.hub;
+        let job = hub.jobs().register("key_expiry");
+        loop {
+            let run = job.due(HOUR).await;
+            follow::ready(hub).await;
+
+            // Every node gets the removals, so only the first of the linked nodes writes them.
+            let is_first =
+                hub.linked().await.is_some_and(|peers| peers.iter().all(|peer| hub.node() <= *peer));
+            let now = hub.now();
+            if is_first && hub.check_clock(now).is_ok() {
+                run.finish(&remove_before(hub, first_day(now)).await);
+            } else {
+                run.succeed();
+            }
+        }
+    }
+}
+
+/// Removes the records of the days before this one.
+async fn remove_before(hub: &Hub, day: u64) -> Result<(), ActionError> {
+    let mut after: Arc<str> = "".into();
+    loop {
+        let read = hub.read(move |view| {
+            let end = prefix(day);
+            let has_expired = |name: &str| name < end.as_str();
+            records::names(
+                view,
+                Table::MESSAGE_KEYS,
+                &UserKey::of_cluster(),
+                &after,
+                EXPIRY_PAGE,
+                has_expired,
+            )
+        });
+        let names = read.await?;
+        let Some(last) = names.last() else { return Ok(()) };
+        after = last.clone();
+
+        let removals = names.into_iter().map(|name| (UserKey::of_cluster(), name, None)).collect();
+        hub.set_records::<KeyUse>(Table::MESSAGE_KEYS, removals).await?;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_record_is_found_for_seven_days_and_removed_after_eight() {
+        let key = Key { hash: u128::MAX, fingerprint: 0 };
+        for hour in 0..24 {
+            let written = Timestamp::ZERO.plus(DAY * 20_000 + HOUR * hour);
+            let name = key.name(day(written));
+            let is_removed = |now| name < prefix(first_day(now));
+
+            let last_valid = written.plus(MAX_ID_AGE);
+            assert!(key.names(written).any(|other| other == name));
+            assert!(key.names(last_valid).any(|other| other == name));
+            assert!(!is_removed(last_valid));
+            assert!(is_removed(last_valid.plus(DAY)));
+        }
+    }
+}

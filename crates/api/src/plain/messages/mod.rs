@@ -1,0 +1,158 @@
+//! The plain calls that send, list, edit and delete messages.
+//!
+//! | module | purpose |
+//! | --- | --- |
+//! | `place` | the conversation, chatroom or private chat that a call names |
+//! | `sending`, `draft` | `messages/send`: who may send, and what its fields mean |
+//! | `content` | the contents that chats understand |
+//! | `keys` | repetitions of `messages/send` |
+//! | `shown` | a message in a response |
+
+mod content;
+mod draft;
+pub(crate) mod keys;
+mod place;
+pub(crate) mod sending;
+mod shown;
+
+use crate::context::Context;
+use hongyan_api_framework::{
+    call::{Outcome, call},
+    error::ApiError,
+    parameter::{Number, Text},
+    plain::LongText,
+    reply::Fields,
+    sending::message_parameters::StoredUid,
+    shape::Nullable,
+};
+use hongyan_core::{
+    access::Reader,
+    log::{Amend, RecallMarks},
+    model::{Conversation, MessageId, UserKey},
+    read::{self, Direction},
+    replica::Request,
+};
+use place::PlaceFields;
+use serde_json::Value;
+use shown::PlainMessage;
+
+/// The default of `limit`.
+const DEFAULT_LIMIT: usize = 50;
+/// A page ends after the message with which it exceeds this many bytes.
+const PAGE_BYTES: usize = 1 << 20;
+
+call! {
+    /// Lists messages, newest first, with their latest edits. A deleted message has no content.
+    ///
+    /// A page can have fewer than `limit` messages, or none. Continue until `next` is `null`.
+    List("api/messages/list") {
+        /// The place.
+        place: PlaceFields,
+        /// Lists what this user sees. Required with `to`. Default: all messages that are for all members.
+        from: Option<UserKey> = "from",
+        /// `next` of the previous page.
+        after: Option<Text<32>> = "after",
+        /// Messages per page. Default: 50.
+        limit: Option<Number<1, 100>> = "limit",
+    }
+    response: { "messages": Vec<PlainMessage>, "next": Nullable<String> }
+    example:
+        r#"{"messages":[{"id":"01KBK3YZP8W2Q5T7M9RXA4C6EH","conversation":"lesson-7","from":"tom","#
+        r#""time":1764000000000,"text":"Hello","file":null,"type":"RC:TxtMsg","content":{"content":"Hello"},"#
+        r#""edited":false,"deleted":false}],"next":null}"#
+}
+
+impl List {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        let before = self.after.map_or(Ok(MessageId::MAX), |after| after.0.parse());
+        let before = before.map_err(|_| ApiError::parameter("after", "must be next of the previous page"))?;
+        let limit = self.limit.map_or(DEFAULT_LIMIT, |limit| limit.0 as usize);
+        let place = self.place.find(&context, self.from.as_ref()).await?;
+
+        let now = context.hub.now();
+        let read = context.hub.read(move |view| {
+            let page = |reader: Reader<'_>| {
+                read::history(view, place.id, reader, Direction::Before(before), limit, PAGE_BYTES)
+            };
+            match &self.from {
+                Some(user) => read::as_reader(view, user, &place.named(), now, page),
+                None => place.as_back_end(view, page).map(Some),
+            }
+        });
+        let mut page = read.await?.unwrap_or_default();
+
+        page.messages.reverse();
+        let messages = shown::all(&context, &page.messages).await?;
+        let messages: Vec<Value> = messages.into_iter().map(Value::from).collect();
+        Ok(Fields::none().with("messages", messages).with("next", page.next.map(|id| id.to_string())))
+    }
+}
+
+call! {
+    /// Replaces the text of a message, or the caption of a file. The file, the quote and the format stay.
+    Edit("api/messages/edit") {
+        /// The place.
+        place: PlaceFields,
+        /// With `to`, the other user of the private chat. Otherwise, only a message of this user is changed.
+        from: Option<UserKey> = "from",
+        /// The message.
+        id: StoredUid = "id",
+        /// The new text.
+        text: LongText = "text",
+    }
+    response: { ..PlainMessage }
+    example:
+        r#"{"id":"01KBK3YZP8W2Q5T7M9RXA4C6EH","conversation":"lesson-7","from":"tom","time":1764000000000,"#
+        r#""text":"At five?","file":null,"type":"RC:TxtMsg","content":{"content":"At five?"},"#
+        r#""edited":true,"deleted":false}"#
+}
+
+impl Edit {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        let place = self.place.find(&context, self.from.as_ref()).await?;
+        let item = place.named_message(&context, self.from.as_ref(), &self.id).await?;
+        let message = item.message().filter(|_| !item.is_blank());
+        let message = message.ok_or_else(|| ApiError::not_found("the message was deleted."))?;
+        let id = item.concerned().message;
+
+        let Some(edited) = content::edited(&message.class, &message.content, &self.text.0)? else {
+            return shown::one(&context, item).await;
+        };
+        let change = Amend::Edit(content::checked("text", edited, context.options.max_content)?);
+        let conversation = Conversation { kind: message.kind, target: message.to.clone() };
+        context.call(message.from.clone(), Request::Amend { conversation, id, change }).await?;
+
+        let item = place.stored(&context, id).await?.ok_or_else(place::no_message)?;
+        shown::one(&context, item).await
+    }
+}
+
+call! {
+    /// Deletes a message for everybody, without a notice in its place. Its file ends too, unless another
+    /// message of the sender has it. Deleting a message again succeeds.
+    Delete("api/messages/delete") {
+        /// The place.
+        place: PlaceFields,
+        /// With `to`, the other user of the private chat. Otherwise, only a message of this user is deleted.
+        from: Option<UserKey> = "from",
+        /// The message.
+        id: StoredUid = "id",
+    }
+    response: {}
+}
+
+impl Delete {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        let place = self.place.find(&context, self.from.as_ref()).await?;
+        let item = place.named_message(&context, self.from.as_ref(), &self.id).await?;
+        let message = item.message().ok_or_else(place::no_message)?;
+        let to = message.from.sibling(&message.to).map_err(|_| ApiError::internal())?;
+        let id = item.concerned().message;
+
+        // The mark `admin` would also end the file in the sender's other messages.
+        let marks = RecallMarks { delete: true, ..RecallMarks::default() };
+        let recall = || context.hub.recall_for_site(&message.from, message.kind, &to, id, "".into(), marks);
+        context.retry(recall).await?;
+        Ok(Fields::none())
+    }
+}

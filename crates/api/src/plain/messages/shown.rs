@@ -1,0 +1,120 @@
+//! A message as the plain calls return it.
+
+use super::place::Place;
+use crate::context::Context;
+use hongyan_api_framework::{
+    call::Outcome,
+    error::ApiError,
+    reply::Fields,
+    shape::{Any, Map, Nullable, shapes},
+};
+use hongyan_core::{
+    files::{links_in, named_by},
+    log::Item,
+    model::{Flags, Kind, Message, MessageId, UserKey, json::parse_content},
+};
+use hongyan_interfaces::files::{FileId, FileInfo};
+use serde_json::{Value, json};
+use std::sync::Arc;
+
+shapes! {
+    /// The file of a message. Of one that is gone or on another server, only the link may be known.
+    pub(crate) PlainAttachment {
+        "url": String,
+        "name": Nullable<String>,
+        /// In bytes.
+        "size": Nullable<i64>,
+        /// The media type, such as `image/png`.
+        "type": Nullable<String>,
+    }
+
+    /// A message. It has one of `conversation`, `room` and `to`.
+    pub(crate) PlainMessage {
+        "id": String,
+        "conversation": Option<String>,
+        "room": Option<String>,
+        /// The receiver of a private message.
+        "to": Option<String>,
+        /// The sender.
+        "from": String,
+        /// When it was sent, in milliseconds since 1970.
+        "time": i64,
+        /// Its text without the marks of Markdown, or the caption or name of its file. It can be empty.
+        "text": String,
+        "file": Nullable<PlainAttachment>,
+        /// Its class.
+        "type": String,
+        /// Its content as clients get it. `null` if it is deleted, or no JSON object.
+        "content": Nullable<Map<Any>>,
+        "edited": bool,
+        "deleted": bool,
+    }
+}
+
+/// One message.
+pub(super) async fn one(context: &Context, item: Arc<Item>) -> Outcome {
+    all(context, &[item]).await?.pop().ok_or_else(ApiError::internal)
+}
+
+/// The messages among these items, which have their amendments.
+pub(super) async fn all(context: &Context, items: &[Arc<Item>]) -> Result<Vec<Fields>, ApiError> {
+    let links = items.iter().filter_map(|item| link(item.message()?));
+    let ids = links.filter_map(|link| named_by(&link)).map(FileId).collect();
+    let files = context.services.files.known(&context.app.key, ids).await?;
+    Ok(items.iter().filter_map(|item| describe(item, &files)).collect())
+}
+
+/// A message of which an erasure or retention has left nothing.
+pub(super) fn gone(place: &Place, id: MessageId, from: &UserKey) -> Fields {
+    head(id, place.kind, from, place.target.id())
+        .with("text", "")
+        .with("file", Value::Null)
+        .with("type", "")
+        .with("content", Value::Null)
+        .with("edited", false)
+        .with("deleted", true)
+}
+
+fn head(id: MessageId, kind: Kind, from: &UserKey, to: &str) -> Fields {
+    Fields::none()
+        .with("id", id.to_string())
+        .with(hongyan_plain::place_field(kind), to)
+        .with("from", from.id())
+        .with("time", id.time().millis())
+}
+
+/// A deleted message has an empty content, and so neither a text nor a file.
+fn describe(item: &Item, files: &[FileInfo]) -> Option<Fields> {
+    let message = item.message()?;
+    let is_deleted = message.flags.has(Flags::RECALLED);
+    let content = parse_content(message.content.json());
+
+    let fields = head(item.concerned().message, message.kind, &message.from, &message.to)
+        .with("text", hongyan_plain::message_text(message, &message.content))
+        .with("file", link(message).map(|url| file(&url, &content, files)))
+        .with("type", &*message.class)
+        .with("content", (content.is_object() && !is_deleted).then_some(content))
+        .with("edited", is_edited(item))
+        .with("deleted", is_deleted);
+    Some(fields)
+}
+
+pub(super) fn is_edited(item: &Item) -> bool {
+    item.amended().is_some_and(|amended| amended.edit.is_some())
+}
+
+/// The link to the file of a message.
+fn link(message: &Message) -> Option<String> {
+    links_in(&message.class, &message.content.text()).into_iter().find(|link| !link.is_empty())
+}
+
+/// A file by its record, or else by what the sender has written about it.
+fn file(url: &str, content: &Value, files: &[FileInfo]) -> Value {
+    let id = named_by(url).map(FileId);
+    match files.iter().find(|file| Some(file.id) == id) {
+        Some(file) => json!({ "url": url, "name": file.name, "size": file.size, "type": file.media_type }),
+        None => {
+            json!({ "url": url, "name": content["name"].as_str(), "size": content["size"].as_i64(), "type": null })
+        }
+    }
+}

@@ -1,0 +1,30 @@
+//! The fields in which the plain calls and the events of webhooks describe a message.
+
+use super::{parse_members, text};
+use hongyan_core::model::{ClassTexts, Content, Kind, Message, json::scalar};
+
+/// The field that names the place of a message.
+#[must_use]
+pub const fn place_field(kind: Kind) -> &'static str {
+    match kind {
+        Kind::Group | Kind::Discussion | Kind::CustomerService => "conversation",
+        Kind::Chatroom => "room",
+        Kind::Private | Kind::System => "to",
+    }
+}
+
+/// The field `text` of a message with this content: its words without the marks of Markdown, or what a
+/// notification shows of another class, or the line of a notice. Empty if it has none of these.
+#[must_use]
+pub fn message_text(message: &Message, content: &Content) -> String {
+    if let Some(plain_form) = text(message, content) {
+        return plain_form;
+    }
+
+    let names: &[&str] = match &*message.class {
+        "RC:InfoNtf" => &["message"],
+        class => ClassTexts::of(class).notified,
+    };
+    let members = parse_members(content.json());
+    names.iter().map(|name| scalar(&members[*name])).find(|text| !text.trim().is_empty()).unwrap_or_default()
+}
