@@ -12,8 +12,8 @@ Id: TypeAlias = str | int
 Role: TypeAlias = Literal["read", "write", "moderate"]
 
 _R = TypeVar("_R")
-Members: TypeAlias = Mapping[str, _R] | Mapping[int, _R] | Mapping[Id, _R]
-"""The roles by user id."""
+Members: TypeAlias = Mapping[Any, _R]
+"""The roles by user id. With `Id` as the type of the keys, type checkers would refuse a `dict[str, Role]`."""
 
 # A class cannot declare keys that are keywords.
 HasFrom = TypedDict("HasFrom", {"from": str})
