@@ -169,6 +169,28 @@ mod tests {
     }
 
     #[test]
+    fn the_proofs_of_the_packages_are_accepted() {
+        let vectors: serde_json::Value =
+            serde_json::from_str(include_str!("../../../../sdk/back-end-vectors.json")).unwrap();
+        let key = vectors["app"]["key"].as_str().unwrap();
+        let secret = vectors["app"]["secret"].as_str().unwrap();
+        let apps = Apps::new([App::new(key, secret)]).unwrap();
+
+        for vector in vectors["proofs"].as_array().unwrap() {
+            let text = |name: &str| vector[name].as_str().unwrap();
+            let time = Timestamp::from_millis(vector["time"].as_u64().unwrap());
+            let target = Target { method: "POST", route: text("route"), query: text("query"), app: key };
+            let signed = sign(secret, target, time, text("nonce"), text("body").as_bytes());
+            assert_eq!(signed, text("proof"), "{}", text("about"));
+
+            let request = axum::http::Request::post(format!("{}?{}", target.route, target.query));
+            let (request, ()) = request.header("app-key", key).body(()).unwrap().into_parts();
+            let proof = Proof::parse(text("proof")).unwrap();
+            assert!(proof.admit(&request, &apps, time).is_ok(), "{}", text("about"));
+        }
+    }
+
+    #[test]
     fn a_proof_fits_only_its_request() {
         let proof = proof("new");
         assert_eq!(admit(&proof, "POST", "/api/users/put", "shop", NOW), Ok(()));
