@@ -153,7 +153,7 @@ export class Messages {
    * @returns {Promise<T.Message>}
    */
   send(fields) {
-    return this.#api.send('messages/send', fields, { isRepeatable: fields.key != null });
+    return this.#api.send('messages/send', fields, { isRepeatable: Boolean(fields.key) });
   }
 
   /**

@@ -45,7 +45,7 @@ final class Messages
         string|null|Omitted $key = Omitted::Value,
     ): array {
         $content = Json::object($content);
-        return $this->api->send('messages/send', get_defined_vars(), isRepeatable: is_string($key));
+        return $this->api->send('messages/send', get_defined_vars(), isRepeatable: is_string($key) && $key !== '');
     }
 
     /**

@@ -169,7 +169,7 @@ class Messages(Methods):
             "content": content,
             "key": key,
         }
-        return cast(Message, self._api.send("messages/send", fields, is_repeatable=key not in (OMITTED, None)))
+        return cast(Message, self._api.send("messages/send", fields, is_repeatable=key not in (OMITTED, None, "")))
 
     def list(
         self,

@@ -110,7 +110,9 @@ function testFailures(name, driver, options) {
     const fields = { room: 'live', from: 'ann', text: 'Hi' };
     const send = { job: 'method', method: 'messages.send', fields };
     await checkFailures(t, send, 'messages/send', TEMPORARY_FAILURES, 1);
-    await checkFailures(t, { ...send, fields: { ...fields, key: null } }, 'messages/send', TEMPORARY_FAILURES, 1);
+    for (const key of [null, '']) {
+      await checkFailures(t, { ...send, fields: { ...fields, key } }, 'messages/send', TEMPORARY_FAILURES, 1);
+    }
 
     const answers = [hangUp, refusal(503, 'unavailable'), json(200, { id: 'm1' })];
     const node = await FakeNode.start(t, (response) => answers.shift()(response));
