@@ -157,6 +157,20 @@ describe('the console', () => {
     await admin.sees('Clear the texts of a group');
   });
 
+  it('the usage of a month is a chart, a table and a file', async () => {
+    await apiUpload({ url: demo.server.origin }, {}, 'x'.repeat(123_000), `${demo.server.key}:${demo.server.secret}`);
+    await admin.open('Usage');
+    await admin.page.getByRole('img', { name: /^Messages by day/ }).waitFor();
+    await admin.page.getByLabel('Chart').selectOption('Uploads');
+    await admin.page.getByRole('img', { name: /^Uploads by day. The highest value is 123 kB/ }).waitFor();
+    await admin.page.getByRole('cell', { name: '123 kB' }).waitFor();
+    await admin.inspect('console-usage');
+    assert.match(await admin.download('Download CSV'), /^"[\d-]{10}","\d+","\d+","\d+","123000","0"/m);
+
+    await admin.page.getByLabel('Month', { exact: true }).selectOption({ index: 2 });
+    await admin.page.getByRole('img', { name: 'Messages: none in this month.' }).waitFor();
+  });
+
   it('a group shows its subject as text', async () => {
     const subject = { title: 'Road bike', text: '<b>Almost</b> new', link: 'https://shop.example/7' };
     await demo.server.api('group/prepare', { groupId: 'bike', userId: 'p30', ...subject });
