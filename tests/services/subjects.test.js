@@ -201,7 +201,7 @@ site.test('an earlier member of the group does not get into its conversation unn
   await app.createGroup('bike', ['eve']);
 
   const fields = { groupId: 'bike', userId: ['ann', 'bo'], ...SUBJECT };
-  await app.backend.refused('group/prepare', fields, /members whom userId does not list/);
+  await app.backend.refused('group/prepare', fields, /members whom the call does not list/);
 
   assert.deepEqual([await memberIds(app), await subjectOf(app)], [['eve'], null]);
 });
@@ -430,7 +430,7 @@ site.test('the id of a dismissed hosted group gets no subject', CONTACTS, async 
   await site.settled();
   const before = await site.position();
 
-  await app.backend.refused('group/prepare', { groupId: 'club', userId: 'bo', title: 'Bike' }, /another groupId/);
+  await app.backend.refused('group/prepare', { groupId: 'club', userId: 'bo', title: 'Bike' }, /another id/);
 
   assert.deepEqual(await site.position(), before);
 });

@@ -47,7 +47,9 @@ mod tests;
 pub mod usage;
 mod watch;
 
-pub use actions::{Deleted, Deleter, MAX_SLOW_MODE, Preparation, Prepared, RoomSettings};
+pub use actions::{
+    Deleted, Deleter, Intent, MAX_SLOW_MODE, Preparation, Prepared, RoomSettings, SubjectChange,
+};
 pub use app_cache::AppCache;
 pub use contacts::{EventListener, Initiator};
 pub use driver::DriverEnd;

@@ -16,14 +16,14 @@ use hongyan_core::{
     read::{self, Subject},
     replica::Refused,
 };
-use hongyan_hub::Preparation;
+use hongyan_hub::{Intent, Preparation, Prepared, SubjectChange};
 use std::sync::Arc;
 
 type AddressText = Text<2_048>;
 
 /// An absolute HTTP or HTTPS address.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) struct Address(Arc<str>);
+pub(crate) struct Address(pub(crate) Arc<str>);
 
 impl Parameter for Address {
     fn schema() -> Schema {
@@ -74,46 +74,48 @@ call! {
 
 impl Prepare {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        if context.options.client_join && !context.app.policy.is_public {
-            let why = "with groups.client_join, anybody could join a group just before it gets its subject. \
-                       Turn that setting off, or give the app policy = \"public\"";
-            return Err(Refused::NotAllowed(why).into());
-        }
-        let subject = Subject {
-            title: self.title.map_or_default(|title| title.0),
-            text: self.text.map(|text| text.0).filter(|text| !text.is_empty()),
-            picture: self.picture.map(|address| address.0),
-            link: self.link.map(|address| address.0),
+        // This call removes the fields that it does not name.
+        let subject = SubjectChange {
+            title: Some(self.title.map_or_default(|title| title.0)),
+            text: Some(self.text.map_or_default(|text| text.0)),
+            picture: Some(self.picture.map_or_default(|address| address.0)),
+            link: Some(self.link.map_or_default(|address| address.0)),
         };
-        check_title(&subject)?;
+        if subject.applied_to(Subject::default()).lacks_title() {
+            return Err(ApiError::missing("title"));
+        }
 
         let wanted = Preparation {
             group: context.only_group(self.group).await?,
-            users: self.users.0,
+            intent: Intent::Ensure,
+            members: self.users.0.into_iter().map(|user| (user, None)).collect(),
+            removed: Vec::new(),
             subject,
             name: self.name.map(|name| name.0).filter(|name| !name.is_empty()),
+            is_read_only: None,
         };
-
-        let max = context.options.max_members;
-        let prepared = context.retry(|| context.hub.prepare_group(&wanted, max)).await?;
+        let prepared = prepare(&context, &wanted).await?;
 
         let left: Vec<_> = prepared.left.iter().map(UserKey::id).collect();
         Ok(Fields::none().with("memberCount", prepared.members).with("leftUserIds", left))
     }
 }
 
-/// Checks the title of a subject. It can be empty only if the subject has no other details, and cannot be
-/// only white space.
-fn check_title(subject: &Subject) -> Result<(), ApiError> {
-    let has_details = subject.text.is_some() || subject.picture.is_some() || subject.link.is_some();
-    if subject.title.trim().is_empty() && (has_details || subject.has_card()) {
-        return Err(ApiError::missing("title"));
+/// Checks the app's settings and the title, and prepares the group.
+pub(crate) async fn prepare(context: &Context, wanted: &Preparation) -> Result<Prepared, ApiError> {
+    if context.options.client_join && !context.app.policy.is_public {
+        let why = "with groups.client_join, anybody could join a group just before it gets its subject. \
+                   Turn that setting off, or give the app policy = \"public\"";
+        return Err(Refused::NotAllowed(why).into());
     }
     // Sites put the title into the headers of mails, where a line break would begin another header.
-    if subject.title.contains(char::is_control) {
+    if wanted.subject.title.as_ref().is_some_and(|title| title.contains(char::is_control)) {
         return Err(ApiError::parameter("title", "must be one line, without control characters"));
     }
-    Ok(())
+
+    let max = context.options.max_members;
+    let prepared = context.retry(|| context.hub.prepare_group(wanted, max)).await?;
+    Ok(prepared)
 }
 
 call! {

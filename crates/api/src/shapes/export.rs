@@ -58,7 +58,7 @@ shapes! {
     }
 
     /// A group or discussion of which the user is a member.
-    ExportedGroup { ..ConversationKey, "name": String, "remark": Option<Nullable<String>> }
+    ExportedGroup { ..ConversationKey, "name": String, "remark": Option<Nullable<String>>, "role": Option<String> }
 
     /// A text of a hosted group that the user has written, such as its announcement.
     ExportedGroupText { "groupId": String, "name": String, "text": String, "time": i64 }

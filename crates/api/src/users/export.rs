@@ -169,7 +169,7 @@ fn account(view: View<'_>, user: &UserKey) -> StoreResult<Value> {
     }))
 }
 
-/// The user's groups, with the user's own names for them.
+/// The user's groups, with the user's roles and own names for them.
 fn groups(view: View<'_>, user: &UserKey) -> StoreResult<Vec<Value>> {
     let mut groups = Vec::new();
     for (group, name) in read::groups(view, user)? {
@@ -179,6 +179,9 @@ fn groups(view: View<'_>, user: &UserKey) -> StoreResult<Vec<Value>> {
             let key = GroupKey::new(group.kind, id);
             if let Some(remark) = read::member_setting(view, &key, MemberSetting::Remark, user.id())? {
                 fields["remark"] = json!(remark.text());
+            }
+            if read::subject(view, &key)?.is_some() {
+                fields["role"] = json!(read::roles::of(view, &key, user.id())?.word());
             }
         }
         groups.push(fields);

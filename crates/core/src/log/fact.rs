@@ -97,9 +97,14 @@ pub enum MemberSetting {
     Stays,
     /// The user's own name for the group, a text.
     Remark,
+    /// The user's [role](crate::read::roles), a text.
+    Role,
 }
 
 impl MemberSetting {
+    /// The feature level of [`Self::Role`].
+    pub(crate) const ROLE_LEVEL: u32 = 7;
+
     /// Whether it is a mute or a ban.
     #[must_use]
     pub const fn is_penalty(self) -> bool {
@@ -178,6 +183,7 @@ impl FactKey {
     pub const fn level(&self) -> u32 {
         match self {
             Self::Level(level) => *level,
+            Self::Member(MemberSetting::Role, ..) => MemberSetting::ROLE_LEVEL,
             Self::Record(Table::DELETIONS, ..) => 7,
             Self::Banned(_)
             | Self::TokensBefore(_)

@@ -1,6 +1,6 @@
 //! Reads what the rules in [`calls`](crate::calls) need: the record of a call, and the other user.
 
-use super::{View, acquaintances::Observer, permissions};
+use super::{View, acquaintances::Observer, permissions, roles};
 use crate::{
     access::MAX_ID_AHEAD,
     account::Account,
@@ -18,7 +18,7 @@ use std::sync::Arc;
 const CROSSING_ROWS: usize = 100;
 
 const NO_PAIR: Refused = Refused::NotAllowed(
-    "a call needs a private chat with another user, or a group with a subject and exactly two members",
+    "a call needs a private chat with another user, or a group with a subject and exactly two members who write",
 );
 
 const CANNOT_ANSWER: Refused = Refused::NotAllowed("the other member cannot take a call now");
@@ -172,13 +172,14 @@ impl CallQuery {
     }
 
     /// Whether `user` was in the conversation when a call was dialled. Whoever replaces a member of a group
-    /// must not take over the call.
+    /// must not take over the call, and neither must a reader.
     fn was_in_conversation(&self, view: View<'_>, user: &UserKey, dialled: Timestamp) -> Result<bool> {
         if self.conversation.kind == Kind::Private {
             return Ok(true);
         }
         let Some(group) = GroupKey::named_by(user, &self.conversation) else { return Ok(false) };
-        Ok(super::access(view, &group, user.id())?.changes.was_member(dialled))
+        let was_reader = roles::reader_since(view, &group, user.id())?.is_some_and(|since| since <= dialled);
+        Ok(!was_reader && super::access(view, &group, user.id())?.changes.was_member(dialled))
     }
 
     /// Whether `call` overlaps a call of its callee that has a lower id, and thus wins.

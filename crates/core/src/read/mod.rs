@@ -31,6 +31,7 @@ pub mod quotes;
 mod receipts;
 pub mod records;
 pub mod restrictions;
+pub mod roles;
 mod rows;
 mod search;
 mod sent;

@@ -9,6 +9,7 @@ use super::{
     groups::{dismissed, members},
     history::is_shown,
     memberships::{access, has_open_history},
+    roles,
     rows::Rows,
     subjects::{only_other_member, subject},
 };
@@ -36,17 +37,19 @@ pub struct Readers {
 /// as read by all who have received it. `None` if there are more than `max` members.
 ///
 /// If the history is *open*, members can read messages from before they joined. Such a member counts as a
-/// receiver only after reading the message.
+/// receiver only after reading the message. A member with the [role](roles) of a reader does not count.
 pub fn readers(
     view: View<'_>,
     group: &GroupKey,
     messages: &[&Item],
     max: usize,
 ) -> Result<Option<Vec<Readers>>> {
-    let (members, more) = members(view, group, "", max)?;
+    let (mut members, more) = members(view, group, "", max)?;
     if more {
         return Ok(None);
     }
+    let uncounted = roles::readers(view, group)?;
+    members.retain(|(id, _)| uncounted.binary_search(id).is_err());
 
     let dismissed_at = dismissed(view, group)?;
     let keys: Vec<_> = members.iter().map(|(id, _)| FactKey::ReadUpto(group.clone(), id.clone())).collect();

@@ -8,7 +8,7 @@
 use super::{
     View,
     directory::{ALL, list},
-    friends, group_setting, member_setting, permissions, records,
+    friends, group_setting, member_setting, permissions, records, roles,
 };
 use crate::{
     account::deactivation,
@@ -29,6 +29,8 @@ pub enum Reason {
     Banned,
     /// The user is not in the group, or the chatroom does not exist.
     NotMember,
+    /// The user's role in the group allows only reading.
+    Reader,
     /// The user is muted.
     Muted,
     /// The whole group or chatroom is muted, or the conversation has only system messages.
@@ -49,6 +51,7 @@ impl Reason {
             Self::OutOfScope => "out_of_scope",
             Self::Banned => "banned",
             Self::NotMember => "not_member",
+            Self::Reader => "reader",
             Self::Muted => "muted",
             Self::ReadOnly => "read_only",
             Self::NotFriends => "not_friends",
@@ -102,7 +105,7 @@ pub struct Sender<'a> {
 /// without a read.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Barriers {
-    /// A mute, or a missing friendship.
+    /// A mute, the role of a reader, or a missing friendship.
     pub restriction: Option<Restriction>,
     /// The receiver has blocked the sender, has a white list without the sender, or is deactivated.
     pub is_blocked: bool,
@@ -210,6 +213,7 @@ impl Barriers {
         }
         match self.restriction?.reason {
             Reason::NotFriends => Some(Refused::strangers(to)),
+            Reason::Reader => Some(roles::ONLY_READS),
             // Only the first two occur here. The others have their own checks and refusals.
             Reason::Muted
             | Reason::ReadOnly
@@ -266,8 +270,13 @@ pub fn ban(view: View<'_>, group: &GroupKey, user: &str, now: Timestamp) -> Resu
     Ok(Restriction::running(Reason::Banned, fact.as_ref(), now))
 }
 
-/// The mute of a user in a group or chatroom, or that of all its members, whichever ends last.
+/// The mute of a user in a group or chatroom, or that of all its members, whichever ends last. The role
+/// of a reader acts as a mute without an end.
 pub fn mute(view: View<'_>, group: &GroupKey, user: &UserKey, now: Timestamp) -> Result<Option<Restriction>> {
+    if roles::reader_since(view, group, user.id())?.is_some() {
+        return Ok(Some(Restriction::lasting(Reason::Reader)));
+    }
+
     let own = own_mute(view, group, user, now)?;
     let of_group = is_read_only(view, group, user)?.then_some(Restriction::lasting(Reason::ReadOnly));
     Ok(Restriction::longest(own.into_iter().chain(of_group)))

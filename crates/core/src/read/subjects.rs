@@ -3,7 +3,10 @@
 //! Both are stored as facts. After a dismissal, a new group can have the same id, so facts from before the
 //! last dismissal do not count.
 
-use super::{View, group_setting, members};
+use super::{
+    View, group_setting,
+    roles::{self, Role, SmallGroup},
+};
 use crate::{
     log::{Fact, FactKey, GroupKey, GroupSetting, MemberSetting},
     model::{Kind, Timestamp, UserId, UserKey},
@@ -13,7 +16,7 @@ use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
 /// The thing that a group is about, such as an article or a ticket. Only the back end sets it.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Subject {
     /// Its name. Empty if the group is not about a thing. Such a subject has no card, but a group of two
     /// members still gets an `Appearance::peer`.
@@ -36,6 +39,13 @@ impl Subject {
         !self.title.is_empty()
     }
 
+    /// Whether it has details but no title, or a title of white space.
+    #[must_use]
+    pub fn lacks_title(&self) -> bool {
+        let has_details = self.text.is_some() || self.picture.is_some() || self.link.is_some();
+        self.title.trim().is_empty() && (has_details || self.has_card())
+    }
+
     /// The value of its fact, which is also its form for clients and back ends.
     #[must_use]
     pub fn json(&self) -> serde_json::Value {
@@ -55,14 +65,15 @@ pub fn subject(view: View<'_>, group: &GroupKey) -> Result<Option<Subject>> {
     Ok(group_setting(view, group, GroupSetting::Subject)?.as_ref().and_then(Subject::of))
 }
 
-/// The other member, if a group consists of `user` and one other.
+/// The other member, if a group consists of `user` and one other. Readers do not count, and have no other
+/// member.
 pub fn only_other_member(view: View<'_>, group: &GroupKey, user: &UserKey) -> Result<Option<Arc<str>>> {
-    let (mut members, has_more) = members(view, group, "", 2)?;
-    members.retain(|(id, _)| **id != *user.id());
-    if has_more || members.len() != 1 {
+    let Some(SmallGroup { mut writers, readers }) = SmallGroup::read(view, group)? else { return Ok(None) };
+    writers.retain(|id| **id != *user.id());
+    if writers.len() != 1 || readers.iter().any(|id| **id == *user.id()) {
         return Ok(None);
     }
-    Ok(members.pop().map(|(id, _)| id))
+    Ok(writers.pop())
 }
 
 /// How a group appears to one of its members, besides its name.
@@ -74,6 +85,10 @@ pub struct Appearance {
     pub peer: Option<Arc<str>>,
     /// The member's own name for it.
     pub remark: Option<Arc<str>>,
+    /// The member's role.
+    pub role: Role,
+    /// For a reader: the members who write, if they are at most two. They name a group without a name.
+    pub writers: Vec<Arc<str>>,
 }
 
 impl Appearance {
@@ -84,6 +99,7 @@ impl Appearance {
                 FactKey::Group(GroupSetting::Dismissed, group.clone()),
                 FactKey::Group(GroupSetting::Subject, group.clone()),
                 FactKey::Member(MemberSetting::Remark, group.clone(), user.id().into()),
+                FactKey::Member(MemberSetting::Role, group.clone(), user.id().into()),
             ]
         };
         let mut facts = view.store.facts_of(&groups.iter().flat_map(keys).collect::<Vec<_>>())?.into_iter();
@@ -94,8 +110,9 @@ impl Appearance {
 
         let mut all = Vec::new();
         for group in groups {
-            // `facts` has three entries per group, in the order of `keys`.
-            let [dismissal, subject_fact, remark_fact] = std::array::from_fn(|_| facts.next().flatten());
+            // `facts` has four entries per group, in the order of `keys`.
+            let [dismissal, subject_fact, remark_fact, role_fact] =
+                std::array::from_fn(|_| facts.next().flatten());
             let dismissed = dismissal.map_or(Timestamp::ZERO, |fact| fact.at);
             let subject = subject_fact.filter(|fact| fact.at >= dismissed).as_ref().and_then(Subject::of);
             let remark = remark_fact
@@ -103,8 +120,16 @@ impl Appearance {
                 .and_then(|fact| fact.text().cloned())
                 .filter(|text| !text.is_empty());
 
-            let peer = if subject.is_some() { only_other_member(view, group, user)? } else { None };
-            all.push(Self { subject: subject.filter(Subject::has_card), peer, remark });
+            let role_fact = role_fact.filter(|fact| fact.at >= dismissed);
+            let role = roles::in_force(view, group, user.id(), role_fact.as_ref())?;
+
+            let mut appearance = Self { remark, role, ..Self::default() };
+            if role == Role::Read {
+                appearance.writers = SmallGroup::read(view, group)?.map_or_default(|small| small.writers);
+            } else if subject.is_some() {
+                appearance.peer = only_other_member(view, group, user)?;
+            }
+            all.push(Self { subject: subject.filter(Subject::has_card), ..appearance });
         }
         Ok(all)
     }
@@ -113,6 +138,7 @@ impl Appearance {
     #[must_use]
     pub fn size(&self) -> usize {
         let subject = self.subject.as_ref().map_or(0, |subject| subject.json().to_string().len());
-        subject + self.peer.iter().chain(&self.remark).map(|text| text.len()).sum::<usize>()
+        subject
+            + self.peer.iter().chain(&self.remark).chain(&self.writers).map(|text| text.len()).sum::<usize>()
     }
 }

@@ -1,5 +1,5 @@
-//! What happens only in moderated runs: bans, sign-outs, mutes, dismissed groups, status messages,
-//! amendments, and a node that refills long afterwards.
+//! What happens only in moderated runs: bans, sign-outs, mutes, readers, dismissed groups, status
+//! messages, amendments, and a node that refills long afterwards.
 //!
 //! Any node takes a change, so facts with the same key conflict across partitions.
 
@@ -8,6 +8,7 @@ use crate::{
     account,
     log::{FactKey, FactValue, GroupKey, GroupSetting, MemberSetting, RecallMarks, dismissal},
     model::{Content, Flags, Kind, MessageId, NodeId, Timestamp, UserKey},
+    read::roles::Role,
     replica::{Caller, Input, Outgoing, Request},
     store::Store as _,
     time::HOUR,
@@ -39,6 +40,11 @@ impl World {
             0..3 => {
                 let until = self.now.plus(Duration::from_micros(self.rng.below(15_000_000) as u64));
                 self.set(node, FactKey::Banned(self.users[0].clone()), on.then_some(FactValue::Time(until)));
+            }
+            3 if self.now.0.is_multiple_of(2) => {
+                let role = if on { Role::Read } else { Role::Write };
+                let (key, value) = role.fact(&group, user.id());
+                self.set(node, key, value);
             }
             3..6 => {
                 let key = FactKey::Member(MemberSetting::Muted, group, user.id().into());

@@ -264,12 +264,14 @@ impl World {
         place.is_some_and(|place| bans[..place].iter().any(|earlier| *earlier > bans[place]))
     }
 
-    /// The valid mute of a member on the disk of a node.
+    /// The valid mute of a member on the disk of a node, or the role that makes the member a reader.
     fn mute(&self, at: usize, group: &GroupKey, user: &Arc<str>) -> Option<Fact> {
         let fact = |key| self.nodes[at].store.fact(&key).unwrap();
         let dismissed = fact(FactKey::Group(GroupSetting::Dismissed, group.clone())).map(|fact| fact.at);
-        let mute = fact(FactKey::Member(MemberSetting::Muted, group.clone(), user.clone()));
-        mute.filter(|mute| mute.value.is_some() && Some(mute.at) > dismissed)
+        [MemberSetting::Muted, MemberSetting::Role]
+            .into_iter()
+            .filter_map(|which| fact(FactKey::Member(which, group.clone(), user.clone())))
+            .find(|mute| mute.value.is_some() && Some(mute.at) > dismissed)
     }
 
     /// A message to a group arrives at a node. Remembers whether its sender is muted there.

@@ -138,6 +138,10 @@ pub enum Response {
     Members {
         /// Their ids.
         users: Vec<Arc<str>>,
+        /// Those of them who are readers or moderators.
+        roles: Vec<(Arc<str>, hongyan_core::read::roles::Role)>,
+        /// Number of readers among the counted members.
+        readers: usize,
         /// Whether there are more.
         more: bool,
         /// Number of all members. Counting stops at 10,000.

@@ -10,7 +10,7 @@
 use super::rooms;
 use crate::{protocol::errors::ClientError, session::Session};
 use hongyan_core::{
-    contacts::{groups::Group, requests::Request},
+    contacts::{groups::require_moderator, requests::Request},
     log::GroupKey,
     model::{Content, Flags, Kind, UserId, UserKey},
     read::{
@@ -140,8 +140,7 @@ pub(super) async fn check_mentions(session: &Session, kind: Kind, target: &str, 
         (Kind::Chatroom, _) => session.rights().may(Action::ModerateRoom(target)),
         (Kind::Group, Ok(key)) => {
             let read = session.hub.read(move |view| {
-                let group = Group::read(view, &GroupKey::new(kind, key))?;
-                Ok(group.is_some_and(|group| group.require_moderator(view, &user, None).is_ok()))
+                Ok(require_moderator(view, &GroupKey::new(kind, key), &user, None).is_ok())
             });
             read.await?
         }

@@ -284,6 +284,14 @@ impl Push {
             return Ok(Err(Outcome::NotReceiver));
         }
 
+        // A reader cannot be called.
+        if call.is_some()
+            && let Some(group) = &group
+            && read::roles::reader_since(view, group, user.id())?.is_some()
+        {
+            return Ok(Err(Outcome::NotReceiver));
+        }
+
         let mut digests = unblocked(view, user, digests)?;
         if digests.is_empty() {
             return Ok(Err(Outcome::Muted));

@@ -216,7 +216,7 @@ impl Hub {
 }
 
 /// The request that makes `change` for one user of a plain group. `None` if there is nothing to write.
-fn plain_request(
+pub(super) fn plain_request(
     view: View<'_>,
     group: &GroupKey,
     user: &UserKey,

@@ -21,4 +21,4 @@ mod users;
 pub use deletions::{Deleted, Deleter};
 pub(crate) use joins::Joins;
 pub use moderation::{MAX_SLOW_MODE, RoomSettings};
-pub use subjects::{Preparation, Prepared};
+pub use subjects::{Intent, Preparation, Prepared, SubjectChange};

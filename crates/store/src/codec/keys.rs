@@ -216,12 +216,13 @@ pub(super) const GROUP_SETTINGS: [GroupSetting; 14] = [
     GroupSetting::NeedsToken,
     GroupSetting::Subject,
 ];
-pub(super) const MEMBER_SETTINGS: [MemberSetting; 5] = [
+pub(super) const MEMBER_SETTINGS: [MemberSetting; 6] = [
     MemberSetting::Muted,
     MemberSetting::MuteExempt,
     MemberSetting::Banned,
     MemberSetting::Stays,
     MemberSetting::Remark,
+    MemberSetting::Role,
 ];
 const CONVERSATION_SETTINGS: [ConversationSetting; 3] =
     [ConversationSetting::DoNotDisturb, ConversationSetting::Pinned, ConversationSetting::MarkedUnread];

@@ -91,7 +91,7 @@ proptest! {
     #[test]
     fn fact_keys_sort_like_facts(
         names in vec(select(&["a", "ab", "b", "鸿", "~"][..]), 4),
-        kinds in vec(0..32_usize, 2),
+        kinds in vec(0..33_usize, 2),
     ) {
         let group = |key| GroupKey::new(Kind::Group, key);
         let key = |kind: usize, name: &str, other: &str| {
@@ -115,6 +115,7 @@ proptest! {
                 28 => FactKey::Invited(user, other.into(), name.into()),
                 29 => FactKey::Record(hongyan_core::log::Table::stored(other.len() as u8), user, other.into()),
                 30 => FactKey::Record(hongyan_core::log::Table::stored(1), user, "".into()),
+                31 => FactKey::Member(MEMBER_SETTINGS[5], group(user), other.into()),
                 _ => FactKey::ReadUpto(group(user), other.into()),
             }
         };

@@ -32,6 +32,7 @@ pub use links::{Link, LinkAction};
 pub(super) use lists::with_requests;
 pub use lists::{of_app, of_user, texts_by};
 pub use members::{Keep, MemberDetails, follows};
+pub use moderation::require_moderator;
 pub use permissions::{Joining, MemberEditing, Permissions, PermissionsEdit, Role, Who};
 pub use pins::{Pin, pinned_messages};
 

@@ -65,7 +65,7 @@ fn claim_of_fact(key: &FactKey, fact: &Fact) -> Claim {
         FactKey::Banned(_)
         | FactKey::TokensBefore(_)
         | FactKey::MutedInAll(..)
-        | FactKey::Member(MemberSetting::Banned | MemberSetting::Muted, ..)
+        | FactKey::Member(MemberSetting::Banned | MemberSetting::Muted | MemberSetting::Role, ..)
         | FactKey::Group(GroupSetting::Muted | GroupSetting::Stopped | GroupSetting::Dismissed, _)
         | FactKey::Level(_)
         | FactKey::Forgotten(_) => Claim::Always,

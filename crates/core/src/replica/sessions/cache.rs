@@ -150,7 +150,11 @@ impl Sessions {
                 self.check_again(sibling(other), Kind::Private, Some(owner.id()));
                 self.check_again(sibling(other), Kind::Discussion, None);
             }
-            FactKey::Member(MemberSetting::Muted | MemberSetting::MuteExempt, group, user) => {
+            FactKey::Member(
+                MemberSetting::Muted | MemberSetting::MuteExempt | MemberSetting::Role,
+                group,
+                user,
+            ) => {
                 self.check_again(sibling(user), group.kind, Some(group.key.id()));
             }
             FactKey::Conversation(ConversationSetting::MarkedUnread, user, kind, target) => {

@@ -1,4 +1,4 @@
-//! Tells the connected members of a group that its name, subject, members or mutes have changed.
+//! Tells the connected members of a group that its name, subject, members, roles or mutes have changed.
 //!
 //! The changes are derived from the stored facts, so it does not matter who has made a change, or at which
 //! node. An announcement names only the group, and not what has changed.
@@ -76,7 +76,7 @@ fn changed_group(body: &Body) -> Option<GroupKey> {
         }
         Body::Fact(
             FactKey::Group(_, group)
-            | FactKey::Member(MemberSetting::Muted | MemberSetting::MuteExempt, group, _),
+            | FactKey::Member(MemberSetting::Muted | MemberSetting::MuteExempt | MemberSetting::Role, group, _),
             _,
         ) => Some(group.clone()),
         // This hint says that a discussion has another admin.

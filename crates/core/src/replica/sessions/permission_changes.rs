@@ -46,7 +46,10 @@ impl PermissionChanges {
 
         match key {
             FactKey::Member(
-                MemberSetting::Muted | MemberSetting::MuteExempt | MemberSetting::Banned,
+                MemberSetting::Muted
+                | MemberSetting::MuteExempt
+                | MemberSetting::Banned
+                | MemberSetting::Role,
                 group,
                 id,
             ) => {

@@ -7,7 +7,7 @@ use super::{
 use crate::protocol::Response;
 use hongyan_core::{
     model::{MessageId, UserKey},
-    read::{Appearance, Attribute, Listed, Profile},
+    read::{Appearance, Attribute, Listed, Profile, roles::Role},
     replica::{Answer, CallAnswer},
 };
 
@@ -91,7 +91,18 @@ pub(super) fn fields(object: &mut Object<'_>, user: &UserKey, response: &Respons
             let last = if *more { groups.last() } else { None };
             next(object, last.map(|((group, _), _)| format!("{}:{}", group.kind.number(), group.target)));
         }
-        Response::Members { users, more, total, total_capped, name, appearance, admin, dismissed } => {
+        Response::Members {
+            users,
+            roles,
+            readers,
+            more,
+            total,
+            total_capped,
+            name,
+            appearance,
+            admin,
+            dismissed,
+        } => {
             object
                 .texts("users", users)
                 .bool("more", *more)
@@ -99,6 +110,14 @@ pub(super) fn fields(object: &mut Object<'_>, user: &UserKey, response: &Respons
                 .flag("total_capped", *total_capped)
                 .text("name", name);
             appearance_fields(object, appearance);
+            if !roles.is_empty() {
+                let words: serde_json::Value =
+                    roles.iter().map(|(user, role)| (&**user, role.word())).collect();
+                object.key("roles").extend(words.to_string().bytes());
+            }
+            if *readers > 0 {
+                object.number("readers", *readers as u64);
+            }
             if let Some(at) = dismissed {
                 object.number("reused", at.millis());
             }
@@ -150,6 +169,12 @@ fn appearance_fields<'o, 'a>(object: &'o mut Object<'a>, appearance: &Appearance
         if let Some(text) = text {
             object.text(key, text);
         }
+    }
+    if appearance.role != Role::Write {
+        object.text("role", appearance.role.word());
+    }
+    if !appearance.writers.is_empty() {
+        object.texts("writers", &appearance.writers);
     }
     object
 }

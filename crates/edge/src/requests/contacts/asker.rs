@@ -28,6 +28,11 @@ impl Asker {
         })
     }
 
+    /// For changes that need no rules of contacts, such as a mute in a group with a subject.
+    pub(crate) fn without_contacts(session: &Arc<Session>) -> Self {
+        Self { rules: Arc::default(), session: session.clone() }
+    }
+
     pub(super) fn me(&self) -> &UserKey {
         &self.session.client.user
     }

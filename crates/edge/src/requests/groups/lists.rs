@@ -12,7 +12,10 @@ use hongyan_core::{
     discussion::Discussion,
     log::GroupKey,
     model::{Conversation, Kind, Timestamp, UserKey},
-    read::{self, Appearance, Named, View},
+    read::{
+        self, Appearance, Named, View,
+        roles::{self, Role},
+    },
     store::StoreError,
 };
 use std::sync::Arc;
@@ -110,18 +113,28 @@ fn members_page(
     let discussion =
         if key.kind == Kind::Discussion { Some(Discussion::read(view, key.clone())?) } else { None };
 
+    let all_readers = roles::readers(view, key)?;
+    let count_readers = |members: &[read::Member]| {
+        members.iter().filter(|(user, _)| all_readers.binary_search(user).is_ok()).count()
+    };
     let is_whole_list = after.is_empty() && !more;
-    let (total, total_capped) = match &discussion {
-        Some(discussion) => (discussion.members.len(), false),
-        None if is_whole_list => (members.len(), false),
+    let (total, readers, total_capped) = match &discussion {
+        Some(discussion) => (discussion.members.len(), 0, false),
+        None if is_whole_list => (members.len(), count_readers(&members), false),
         None => {
             let (counted, has_uncounted) = read::members(view, key, "", MAX_COUNTED)?;
-            (counted.len(), has_uncounted)
+            (counted.len(), count_readers(&counted), has_uncounted)
         }
     };
 
+    let users: Vec<_> = members.into_iter().map(|(user, _)| user).collect();
+    let with_roles = users.iter().cloned().zip(roles::of_each(view, key, &users)?);
+    let roles = with_roles.filter(|(_, role)| *role != Role::Write).collect();
+
     Ok(Response::Members {
-        users: members.into_iter().map(|(user, _)| user).collect(),
+        users,
+        roles,
+        readers,
         more,
         total,
         total_capped,

@@ -1,8 +1,8 @@
 //! Reports, and the requests of moderators, who delete messages and reactions, mute and ban users, and set
 //! the slow mode.
 //!
-//! In a chatroom, the scope of a token makes a user a moderator. In a hosted group, the user's role does. The
-//! requests use the same actions of the hub as the server API.
+//! In a chatroom, the scope of a token makes a user a moderator. In a hosted group, and in a group with a
+//! subject, the user's role does. The requests use the same actions of the hub as the server API.
 
 mod reports;
 
@@ -24,7 +24,7 @@ use crate::{
     session::Session,
 };
 use hongyan_core::{
-    contacts::groups::Group,
+    contacts::groups::require_moderator,
     log::{Amended, GroupKey, Item, MemberSetting, RecallMarks},
     model::{Conversation, Kind, Message, MessageId, Timestamp},
     read,
@@ -83,17 +83,17 @@ impl Topic for ModerationRequest {
     }
 }
 
-/// A chatroom or hosted group in which a session acts as a moderator.
+/// A chatroom or group in which a session acts as a moderator.
 struct Moderated {
     session: Arc<Session>,
     key: GroupKey,
-    /// Makes the changes in a hosted group. `None` in a chatroom.
+    /// Makes the changes in a group. `None` in a chatroom.
     asker: Option<Asker>,
 }
 
 /// Carries out the request of a moderator. `allows` has checked the scope of a chatroom's moderator.
 async fn moderate(session: Arc<Session>, conversation: Conversation, action: Moderation) -> Result {
-    let moderated = Moderated::new(session, &conversation)?;
+    let moderated = Moderated::new(session, &conversation).await?;
     // A session without a scope outlives the revocation of its token, but must not moderate then.
     moderated.session.check_token().await?;
     if rooms::is_restricted_for(&moderated.session, &moderated.key).await? {
@@ -116,24 +116,29 @@ async fn moderate(session: Arc<Session>, conversation: Conversation, action: Mod
 }
 
 impl Moderated {
-    fn new(session: Arc<Session>, conversation: &Conversation) -> Result<Self> {
+    async fn new(session: Arc<Session>, conversation: &Conversation) -> Result<Self> {
         let id = session
             .client
             .user
             .sibling(&conversation.target)
             .map_err(|bad| ClientError::field("target", bad))?;
-        let asker = match conversation.kind {
+        let key = GroupKey::new(conversation.kind, id);
+        let group = key.clone();
+        let has_subject = key.kind == Kind::Group
+            && session.hub.read(move |view| read::subject(view, &group)).await?.is_some();
+
+        let asker = match key.kind {
             Kind::Chatroom => None,
+            Kind::Group if has_subject => Some(Asker::without_contacts(&session)),
             Kind::Group if session.rights().policy().is_public => {
                 Some(Asker::new(&session).ok_or_else(super::contacts::off)?)
             }
             _ => {
-                let why =
-                    "only chatrooms have moderators, and hosted groups if the app has policy = \"public\"";
+                let why = "only chatrooms and groups with a subject have moderators, and hosted groups if the app has policy = \"public\"";
                 return Err(ClientError::new(Code::NotAllowed, why));
             }
         };
-        Ok(Self { session, key: GroupKey::new(conversation.kind, id), asker })
+        Ok(Self { session, key, asker })
     }
 
     /// Checks that the session's user may moderate here. `subject` is the id of the user whom the action is
@@ -148,8 +153,7 @@ impl Moderated {
         let now = self.session.hub.now();
         let read = self.session.hub.read(move |view| {
             if key.kind == Kind::Group {
-                let group = Group::require(view, &key);
-                return Ok(group.and_then(|group| group.require_moderator(view, &user, subject.as_deref())));
+                return Ok(require_moderator(view, &key, &user, subject.as_deref()));
             }
             // Another moderator or the back end may have banned this moderator from the chatroom.
             let may_enter = read::readable(view, &key, user.id(), now)?.is_some();
