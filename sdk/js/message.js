@@ -37,6 +37,7 @@ export const CHATROOM = 4;
  * @property {Record<string, string>} [expansion] keys that applications have attached
  * @property {number} [amended] time of the latest edit, reaction or expansion that the server has included, microseconds
  * @property {boolean} [preview] the long strings of `content` are shortened; only in the `last` of a conversation
+ * @property {string[]} [masked] what the app's masks have hidden: `phone`, `email`, `link`, `pattern`; only in the result of `send`
  * @property {boolean} [dup] the server had already stored this message
  * @property {boolean} [dropped] only in `discarded` of the error `dropped`: nobody receives this message
  *
@@ -97,6 +98,7 @@ export function sentMessage(frame, ok, user) {
   const { t, id: cid, target, to: receivers, waitOnLimits, ...rest } = frame;
   const m = { ...rest, id: ok.id, from: user, to: target, at: ok.at, cid, origin: 'client' };
   if (ok.content !== undefined) m.content = ok.content; // the server has changed it
+  if (ok.masked) m.masked = ok.masked;
   if (receivers) m.to_users = receivers;
   if (ok.dup) m.dup = true;
   if (ok.dropped) m.dropped = true;

@@ -159,6 +159,9 @@ export const enModeration = {
   'setting.rules.daily_writes.help': '“auto” is 20, or 1,024 in a trusted app.',
   'setting.rules.daily_uploads': 'MiB to upload in 24 hours',
   'setting.rules.daily_uploads.help': '“auto” is 100.',
+  'setting.masks': 'What is hidden in the texts of users',
+  'setting.masks.help':
+    'One on each line: phone, email, link, or a regular expression between slashes. Add :refuse to refuse the text instead, as in link:refuse.',
   'setting.reports': 'Users can report messages and people',
   'setting.reports.help': '“Automatic” allows it in a public app, and in one that has a URL for reports.',
   'setting.webhooks.changes': 'URL for recalls, deletions, edits and blocks',
@@ -168,6 +171,10 @@ export const enModeration = {
   'webhook.reports': 'Reports',
 
   'refusal.out_of_scope': 'The scope of the user’s token does not allow this.',
+  'refusal.contains_phone': 'The text contains a phone number.',
+  'refusal.contains_email': 'The text contains an email address.',
+  'refusal.contains_link': 'The text contains a link.',
+  'refusal.contains_pattern': 'The text matches a pattern in the app’s masks.',
   'refusal.slow_mode': 'The chatroom is in slow mode, and the user has not waited.',
   'refusal.policy_create_rooms': 'The policy lets only the back end create chatrooms.',
   'refusal.policy_room_attributes': 'The policy lets only the back end change the attributes of a chatroom.',

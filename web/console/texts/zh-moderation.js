@@ -151,6 +151,9 @@ export const zhModeration = {
   'setting.rules.daily_writes.help': 'auto 为 20，可信应用为 1,024。',
   'setting.rules.daily_uploads': '24 小时内可上传的文件量（MiB）',
   'setting.rules.daily_uploads.help': 'auto 为 100。',
+  'setting.masks': '在用户文字中隐藏的内容',
+  'setting.masks.help':
+    '每行一项：phone（电话号码）、email（邮箱）、link（链接），或写在两个斜杠之间的正则表达式。加上 :refuse 则拒绝发送，例如 link:refuse。',
   'setting.reports': '允许用户举报消息和他人',
   'setting.reports.help': '选择“自动”时，公开应用和填写了举报回调地址的应用会开启举报。',
   'setting.webhooks.changes': '撤回、删除、编辑和拉黑回调地址',
@@ -160,6 +163,10 @@ export const zhModeration = {
   'webhook.reports': '举报',
 
   'refusal.out_of_scope': '超出了该用户 Token 的权限范围。',
+  'refusal.contains_phone': '内容包含电话号码。',
+  'refusal.contains_email': '内容包含邮箱地址。',
+  'refusal.contains_link': '内容包含链接。',
+  'refusal.contains_pattern': '内容命中了应用自定义的屏蔽规则。',
   'refusal.slow_mode': '聊天室已开启慢速模式，发言间隔过短。',
   'refusal.policy_create_rooms': '安全策略只允许业务后端创建聊天室。',
   'refusal.policy_room_attributes': '安全策略只允许业务后端修改聊天室属性。',

@@ -1,5 +1,5 @@
 /**
- * The note below a bubble: why the message has failed, its upload, what it waits for, or who has read it.
+ * The note below a bubble: why the message has failed, its upload, what it waits for, why a part is hidden, or who has read it.
  */
 
 import { bytes } from '../../format.js';
@@ -12,7 +12,7 @@ import { needsFriend } from './message-menu.js';
  * @typedef {import('../ui.js').Ui} Ui
  * @typedef {import('../../model/types.js').Item} Item
  * @typedef {import('./types.js').RowContext} RowContext
- * @typedef {{as: 'failed' | 'upload' | 'delayed' | 'waiting' | 'readers', text: string, needsFriend?: boolean}} Note
+ * @typedef {{as: 'failed' | 'upload' | 'delayed' | 'waiting' | 'masked' | 'readers', text: string, needsFriend?: boolean}} Note
  */
 
 /** Refusals whose cause can end while the message is shown. The notice below the messages names it until then. */
@@ -40,6 +40,10 @@ export function noteValues({ item, progress, newest }, { ui, people, actions }) 
 
   const change = actions.waiting(item);
   if (change) return { as: 'waiting', text: ui.t(`waiting.${change}`) };
+  if (item.masked && !item.recalled) {
+    const reasons = item.masked.map((kind) => ui.errorText(`contains_${kind}`));
+    return { as: 'masked', text: [ui.t('progress.masked'), ...reasons].join(' ') };
+  }
 
   const hasReaders = newest && item.readers?.total && !people.partner(item);
   return hasReaders ? { as: 'readers', text: readersText(ui, item, people) } : null;
@@ -64,7 +68,8 @@ function drawNote(note, { ui: { t }, actions, item }) {
     }
     case 'delayed':
     case 'waiting':
-      return [h('span', { class: 'delayed', role: note.as === 'waiting' && 'status' }, note.text)];
+    case 'masked':
+      return [h('span', { class: 'delayed', role: note.as !== 'delayed' && 'status' }, note.text)];
     case 'readers': {
       const onclick = () => actions.readers(item());
       return [h('button', { type: 'button', class: 'readers', tabindex: -1, onclick }, note.text)];
