@@ -10,7 +10,7 @@ import { newId, to } from './support/wire.js';
 const site = new Site();
 
 async function login(app, role) {
-  const { link } = await app.operate('logins.link', { name: app.key, role });
+  const { link } = await app.operate('logins.link', { name: app.key, role, app: role === 'app' ? app.key : undefined });
   return new Caller(app.node.admin).useLink(link);
 }
 
