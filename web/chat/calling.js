@@ -53,7 +53,8 @@ export class Calling {
   /** Whether this chat rings for the calls of a conversation. @param {{kind: number, target: string}} conversation */
   ringsIn({ kind, target }) {
     const { host } = this.page;
-    const { only } = this.page.store;
+    const { only, people } = this.page.store;
+    if (people.group(keyOf(kind, target))?.role === 'read') return false;
     return this.#isOffered && host.canRing?.() !== false && (!only || only === keyOf(kind, target));
   }
 

@@ -24,18 +24,29 @@ function entry(page, key, icon, open) {
 
 /** @typedef {import('../view/moderation.js').Offender} Offender */
 
+/**
+ * Whether the user is a moderator of a conversation: by a role from the back end, or as `Rights.moderates` says.
+ * @param {Needs} page
+ * @param {{kind: number, target: string}} place
+ * @param {string} [other] another user, against whom the moderator also has to be able to act
+ */
+function moderates({ store: { rights, people } }, place, other = '') {
+  const group = people.group(keyOf(place.kind, place.target));
+  if (group?.role === 'moderate') return rights.grants('groups') && group.roles?.[other] !== 'moderate';
+  return rights.moderates(place, group?.hosted, other);
+}
+
 /** Mute and Ban, if the user may impose them. @param {Needs} page @param {Offender} offender @returns {Action[]} */
 function penaltyEntries(page, offender) {
-  const { rights, people } = page.store;
+  const { people } = page.store;
   const { place, user, items } = offender;
-  const group = people.group(keyOf(place.kind, place.target))?.hosted;
-  if (user === people.me.id || !rights.moderates(place, group, user)) return [];
+  if (user === people.me.id || !moderates(page, place, user)) return [];
 
   const prefix = items ? 'moderate' : 'moderate.person';
-  return [
-    entry(page, `${prefix}.mute`, 'silent', (dialogs) => dialogs.penalise(page, offender, 'mute')),
-    entry(page, `${prefix}.ban`, 'block', (dialogs) => dialogs.penalise(page, offender, 'ban')),
-  ];
+  const mute = entry(page, `${prefix}.mute`, 'silent', (dialogs) => dialogs.penalise(page, offender, 'mute'));
+  // Where the back end gives the roles, only it removes members.
+  if (people.group(keyOf(place.kind, place.target))?.role) return [mute];
+  return [mute, entry(page, `${prefix}.ban`, 'block', (dialogs) => dialogs.penalise(page, offender, 'ban'))];
 }
 
 /**
@@ -47,7 +58,6 @@ function penaltyEntries(page, offender) {
 function messageEntries(page, items) {
   const [item] = items;
   const { rights, people } = page.store;
-  const group = people.group(keyOf(item.kind, item.target))?.hosted;
   const isFromServer = item.kind === KIND.system || (item.origin === 'server' && isNotice(item));
   if (isFromServer) return [];
 
@@ -56,7 +66,7 @@ function messageEntries(page, items) {
 
   /** @type {Action} */
   const unblock = { label: page.ui.t('thread.unblock'), icon: 'eye', run: () => page.actions.block(item.from, false) };
-  const hasReactions = Boolean(item.reactions?.length) && rights.moderates(item, group);
+  const hasReactions = Boolean(item.reactions?.length) && moderates(page, item);
   const deletion = entry(page, 'moderate.delete', 'trash', (dialogs) => dialogs.remove(page, items));
   const entries = [
     people.hidesSender(item) && rights.mayBlock && unblock,
@@ -88,8 +98,7 @@ function personEntries(page, user) {
  * @returns {Action[]}
  */
 function conversationEntries(page, c) {
-  const { rights, people } = page.store;
-  if (!rights.moderates(c, people.group(c.key)?.hosted)) return [];
+  if (!moderates(page, c)) return [];
 
   const penalties = entry(page, 'penalties', 'block', (dialogs) => dialogs.showPenalties(page, c));
   if (c.kind !== KIND.room) return [penalties];

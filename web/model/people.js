@@ -247,14 +247,16 @@ export class People {
   }
 
   /** A former member keeps only the name, or the person whose name the chat had. @param {string} key @param {import('./types.js').GroupLabels} labels @param {boolean} member */
-  #label(key, { name, subject, peer, remark }, member) {
+  #label(key, { name, subject, peer, remark, role, writers }, member) {
     const group = this.#merge(key, { name, member });
     if (member) delete group.formerPeer;
     else if (group.peer && !group.subject) group.formerPeer = group.peer;
     delete group.subject;
     delete group.peer;
     delete group.remark;
-    this.#merge(key, { subject, peer, remark });
+    delete group.role;
+    delete group.writers;
+    this.#merge(key, { subject, peer, remark, role, writers });
   }
 
   /** @param {string} key @param {Partial<Group>} changes @param {import('./types.js').GroupLabels} [labels] replace those of the group */
@@ -399,7 +401,8 @@ export class People {
     if (this.isUnavailable({ key, kind })) return { id: target, name: this.unavailable, portrait: '', symbol: 'people' };
     const former = group?.member === false && group.lastName !== undefined && (group.lastName || this.former);
     const hasOpaqueId = kind === KIND.discussion || (kind === KIND.group && GENERATED_ID.test(target));
-    const name = visible(group?.remark) || visible(group?.name) || title || visible(former || '') || (hasOpaqueId && this.unnamed) || target;
+    const writers = group?.writers?.map((id) => this.person(id).name).join(', ');
+    const name = visible(group?.remark) || visible(group?.name) || title || writers || visible(former || '') || (hasOpaqueId && this.unnamed) || target;
     return { id: target, name, portrait: group?.portrait ?? '', symbol: kind === KIND.room ? 'room' : 'people', ...(title && title !== name && { about: title }) };
   }
 }

@@ -27,6 +27,7 @@ export function restrictionOf(store, c) {
 
   const answered = (c.restriction?.until ?? Infinity) > store.now() ? c.restriction : undefined;
   if (people.isFormer(c)) return answered?.reason === 'banned' ? answered : { reason: 'not_member' };
+  if (people.group(c.key)?.role === 'read') return { reason: 'reader' };
   if (!rights.mayWrite(c)) return { reason: 'out_of_scope' };
   // The user's first message will create this group, so an answer about the missing group does not count.
   return people.awaitsGroup(c.key) ? undefined : answered;

@@ -12,13 +12,14 @@ import { keyOf } from './conversation.js';
 
 /**
  * The number of those who are expected to read a message: the node's count, or the current members without the sender
- * if they are more. A message for some members only (`to_users`) has just the node's count.
+ * if they are more. Members who only read along do not count. A message for some members only (`to_users`) has just the node's count.
  *
  * @param {Item} item
  * @param {People} people
  */
 export function audienceSize({ kind, target, readers, to_users: receivers }, people) {
-  const others = receivers?.length ? 0 : (people.group(keyOf(kind, target))?.total ?? 0) - 1;
+  const { total = 0, readerCount = 0 } = people.group(keyOf(kind, target)) ?? {};
+  const others = receivers?.length ? 0 : total - readerCount - 1;
   return Math.max(readers?.total ?? 0, others);
 }
 
@@ -29,6 +30,6 @@ export function isReadByAll(item, people) {
   if (item.to_users?.length) return true;
 
   // The numbers can agree although a reader has left and somebody else has joined.
-  const members = people.group(keyOf(item.kind, item.target))?.users ?? [];
-  return members.every((id) => id === item.from || readers.has(id));
+  const { users = [], roles } = people.group(keyOf(item.kind, item.target)) ?? {};
+  return users.every((id) => id === item.from || readers.has(id) || roles?.[id] === 'read');
 }

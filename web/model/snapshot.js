@@ -53,6 +53,7 @@ export function takeSnapshot(store) {
     .slice(0, MAX_CONVERSATIONS);
   const users = new Set([
     ...listed.map((c) => (hasMembers(c) ? people.partner(c) : c.target)).filter(Boolean),
+    ...listed.flatMap((c) => people.group(c.key)?.writers ?? []),
     ...listed.flatMap((c) => (c.last ? usersIn(c.last) : [])),
   ]);
 
@@ -78,7 +79,7 @@ export function takeSnapshot(store) {
 
   const conversations = listed.map((c) => {
     const messages = takeMessages(c.key);
-    const { name, portrait, remark, subject, peer } = people.group(c.key) ?? {};
+    const { name, portrait, remark, subject, peer, role, writers } = people.group(c.key) ?? {};
     return {
       ...c,
       draft: '',
@@ -89,6 +90,8 @@ export function takeSnapshot(store) {
       portrait,
       remark,
       peer,
+      role,
+      writers,
       // The subject is what a group is about, such as an article. The list shows only its title.
       subject: subject && { title: subject.title },
     };
@@ -157,10 +160,10 @@ export function restoreSnapshot(store, snapshot) {
   store.people.setRemarks(new Map(snapshot.remarks));
   store.people.setBlocks(snapshot.blocked ?? []);
 
-  for (const { messages, name, portrait, remark, subject, peer, last, ...c } of snapshot.conversations) {
+  for (const { messages, name, portrait, remark, subject, peer, role, writers, last, ...c } of snapshot.conversations) {
     Object.assign(store.conversation(c.kind, c.target), c, { last: last && { ...last, cached: true } });
     store.thread(c.key).items = messages.map((m) => ({ ...m, cached: true, seq: nextSeq() }));
-    if (name || peer) store.people.setGroup(c.key, { name, portrait, remark, subject, peer });
+    if (name || peer || role) store.people.setGroup(c.key, { name, portrait, remark, subject, peer, role, writers });
   }
   return true;
 }

@@ -82,7 +82,8 @@
  * @property {(group: string) => void} [onNotAdmitted] `prepare` has returned, but has not done that
  */
 
-/** @typedef {{name?: string, subject?: Subject, peer?: string, remark?: string}} GroupLabels how the node describes a group to a member */
+/** @typedef {'read' | 'moderate'} Role of a member who does not simply write */
+/** @typedef {{name?: string, subject?: Subject, peer?: string, remark?: string, role?: Role, writers?: string[]}} GroupLabels how the node describes a group to a member */
 
 /**
  * A group, discussion or chatroom. `users` contains the members that are loaded.
@@ -103,6 +104,10 @@
  * @property {string} [remark] the user's own name for the group
  * @property {Subject} [subject]
  * @property {string} [peer] the other member, if the back end has prepared the group for two
+ * @property {Role} [role] the user's own
+ * @property {Record<string, Role>} [roles] those of `users`
+ * @property {number} [readerCount] number of members with the role `read`
+ * @property {string[]} [writers] the one or two members who write, if the user only reads along
  * @property {string} [formerPeer] that member, after a group of two without a subject has ended
  * @property {Message[]} [pinned] the pinned messages of a hosted group, newest pin first
  * @property {string[]} [unseenPins] ids of the pinned messages that the user does not see

@@ -60,11 +60,12 @@ export class Groups extends EventTarget {
     const c = this.#conversation(key);
     const known = (next && this.store.people.group(key)?.users) || [];
     const { users, more, ...info } = await this.client.members(c.kind, c.target, { after: known.at(-1), limit });
-    const { total, total_capped: capped, name, admin, open, reused = 0 } = info;
+    const { total, total_capped: capped, name, admin, open, readers: readerCount = 0, reused = 0 } = info;
+    const roles = { ...(next && this.store.people.group(key)?.roles), ...info.roles };
     const isEarlier = this.store.threads.get(key)?.items.some((item) => item.state === 'sent' && item.time < reused);
     if (isEarlier) this.dispatchEvent(new CustomEvent('replaced', { detail: key }));
     const all = [...known, ...users];
-    this.store.people.setGroup(key, { users: all, more, total: total ?? all.length, capped: capped === true, admin, open }, { ...info, name: name || undefined });
+    this.store.people.setGroup(key, { users: all, more, total: total ?? all.length, capped: capped === true, admin, open, roles, readerCount }, { ...info, name: name || undefined });
     await this.names.load(users);
   }
 

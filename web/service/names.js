@@ -89,6 +89,7 @@ export class Names extends EventTarget {
     let crowded = '';
     for (const c of store.conversations.values()) {
       users.add(c.kind === KIND.system ? c.target : store.people.partner(c));
+      for (const user of store.people.group(c.key)?.writers ?? []) users.add(user);
       if (c.kind === KIND.room && (store.people.group(c.key)?.total ?? 0) > CROWD) crowded = c.key;
       if (c.last) for (const user of usersIn(c.last)) (c.kind === KIND.room ? inRooms : users).add(user);
       if (hasMembers(c) && !this.#requestedGroups.has(c.key)) {

@@ -29,6 +29,9 @@ import { totalText } from './header.js';
  * @property {(user: string) => import('./menu.js').Action[]} penalties what a moderator can do against a member
  */
 
+/** The key of the text that marks a member with each role. */
+const ROLE_TAGS = new Map([['read', 'group.reader'], ['moderate', 'group.moderator']]);
+
 export class GroupInfo {
   #body = h('div', { class: 'info' });
   #error = h('p', { class: 'error', role: 'alert' });
@@ -93,7 +96,7 @@ export class GroupInfo {
     const members = users.toSorted((a, b) => Number(b === admin) - Number(a === admin)).map((id) => ({
       person: people.person(id),
       isMe: id === people.me.id,
-      isAdmin: id === admin,
+      tag: id === admin ? 'group.admin' : ROLE_TAGS.get(group.roles?.[id] ?? ''),
       isButton: Boolean(actions.card ?? actions.write) || ui.site.hasPersonButtons,
       canRemove: canChange && isAdmin,
       penalties: actions.penalties(id).map(({ label }) => label),
@@ -183,7 +186,7 @@ export class GroupInfo {
   }
 
   /** @param {Values['members'][number]} member */
-  #member({ person, isMe, isAdmin, isButton, canRemove, penalties }) {
+  #member({ person, isMe, tag, isButton, canRemove, penalties }) {
     const { t, avatar } = this.ui;
     const { id } = person;
     const content = [
@@ -191,7 +194,7 @@ export class GroupInfo {
       h('span', { class: 'person-text' },
         h('span', { class: 'person-name' }, person.name, isMe && ` (${t('you')})`),
         h('span', { class: 'person-id' }, distinctId(person))),
-      isAdmin && h('span', { class: 'tag' }, t('group.admin')),
+      tag && h('span', { class: 'tag' }, t(tag)),
     ];
     const { write, card } = this.actions;
     const open = card ? () => card(id) : write && (() => this.#closeAnd(() => write(id)));

@@ -1,5 +1,5 @@
 /**
- * The header of the open conversation with its subject.
+ * The header of the open conversation with its subject, and with the members who only read along.
  */
 
 import { withDirection } from '../language/direction.js';
@@ -22,6 +22,9 @@ import { typingText } from './typing.js';
  * @property {(otherwise?: () => void) => void} person reports a click on the other user to the application
  */
 
+/** More readers than this are counted, not named. */
+const MAX_NAMED_READERS = 3;
+
 /** Returns the function that draws it. @param {Ui} ui @param {Store} store @param {HeaderActions} actions */
 export function headerView(ui, store, actions) {
   const { byId } = ui;
@@ -32,6 +35,7 @@ export function headerView(ui, store, actions) {
   const title = drawer(ui, (/** @type {ReturnType<typeof titleValues>} */ values) => drawTitle(ui, values, onclick));
   const status = drawer(ui, (/** @type {Parameters<typeof drawStatus>[1]} */ values) => drawStatus(ui, values));
   const subject = drawer(ui, (/** @type {ReturnType<typeof subjectValues>} */ values) => drawSubject(ui, values));
+  const reading = drawer(ui, (/** @type {string} */ text) => drawReading(ui, text));
 
   return () => {
     const c = store.conversations.get(store.open);
@@ -43,6 +47,7 @@ export function headerView(ui, store, actions) {
     title(values);
     status({ text: statusText(ui, store, c), isTyping: store.typing.has(c.key), online: values.online });
     subject(subjectValues(ui, store.people.subject(c.key), ui.has('header') ? values.peer.name : ''));
+    reading(readingText(ui, store, c));
   };
 }
 
@@ -75,6 +80,24 @@ function drawStatus({ byId }, { text, isTyping, online }) {
   status.classList.toggle('typing', isTyping);
   status.classList.toggle('on', online);
   setText(status, text);
+}
+
+/** Which other members only read along, or ''. @param {Ui} ui @param {Store} store @param {Conversation} c */
+function readingText({ t }, { people }, c) {
+  const group = people.group(c.key);
+  if (!group?.member || !group.readerCount) return '';
+
+  const n = group.readerCount - Number(group.role === 'read');
+  const loaded = group.users.filter((id) => group.roles?.[id] === 'read' && id !== people.me.id);
+  if (loaded.length < n || n > MAX_NAMED_READERS) return t('group.reading.count', { n });
+  return loaded.length ? t('group.reading', { names: t.list(loaded.map((id) => people.name(id))) }) : '';
+}
+
+/** @param {Ui} ui @param {string} text */
+function drawReading({ byId }, text) {
+  const line = byId('reading', HTMLElement);
+  line.hidden = !text;
+  setText(line, text);
 }
 
 /** What a click on the name does, if anything. @param {Ui} ui @param {Store} store @param {Conversation} c @param {HeaderActions} actions */

@@ -128,6 +128,7 @@ function conversation(isPage) {
     },
     header(),
     h('div', { id: 'about', class: 'about', part: 'subject', hidden: true }),
+    h('p', { id: 'reading', class: 'reading', 'aria-live': 'polite', hidden: true }),
     logPlace,
     h('p', { id: 'notice', class: 'notice', 'aria-live': 'polite', hidden: true }),
     composer(),

@@ -44,7 +44,9 @@ import { pushSupported } from '../push/web.js';
  *
  * @typedef {object} GroupDetails
  * @property {Subject} [subject] set by the back end
- * @property {string} [peer] the other member, if the group has a subject and exactly two members
+ * @property {string} [peer] the other member, if the group has a subject and exactly two members who write
+ * @property {'read' | 'moderate'} [role] the user's role, unless it is `write`
+ * @property {string[]} [writers] for a reader: the members who write, if they are at most two
  * @property {string} [remark] the user's own name for the group
  */
 
@@ -794,7 +796,8 @@ export class Client extends Emitter {
    * @param {{after?: string, limit?: number}} [options] `after`: the last user of the previous page; `limit`: 1 to
    *   1,000, default 100
    * @returns {Promise<{users: string[], more: boolean, total: number, total_capped?: boolean, name: string,
-   *   admin?: string, open?: boolean, reused?: number} & GroupDetails>} `users`: ids of the members, sorted;
+   *   admin?: string, open?: boolean, reused?: number, roles?: Record<string, 'read' | 'moderate'>, readers?: number}
+   *   & GroupDetails>} `users`: ids of the members, sorted; `roles`: of `users`; `readers`: their number in the group;
    *   `total_capped`: there are more than `total`; `admin` and `open`: only for discussions
    */
   async members(kind, target, { after, limit } = {}) {

@@ -3,7 +3,7 @@
 import { MAYBE, NO, YES, and, not, or, truth } from './logic.js';
 import { WORDS } from './markers.js';
 import { KIND } from './model.js';
-import { hasSubject } from './subjects.js';
+import { hasSubject, onlyReads } from './subjects.js';
 
 /**
  * @typedef {object} Rule
@@ -66,11 +66,13 @@ export function writingRules(model, node, from, conversation) {
   const member = model.membership(from, conversation);
   const banned = model.fact('banned from', from, conversation);
   const muted = model.fact('muted in', from, conversation);
+  const reads = onlyReads(model, from, conversation);
   return [
     conversation.hasMembers
       ? rule(NON_MEMBER, not(member.at(node)), member)
       : rule('a banned user has written', banned.at(node), banned),
     rule('a muted user has written', muted.at(node), muted),
+    rule('a reader has written', reads.at(node), reads),
     secret((conversation.kind === KIND.discussion ? discussionRule : pairRule)(model, node, from, conversation)),
   ];
 }
@@ -104,14 +106,15 @@ function discussionRule(model, node, from, conversation) {
   return rule('all other active members have blocked', applies);
 }
 
-/** A block also stops a group of two that has a subject. */
+/** A block also stops a group of two that has a subject. Readers do not count. */
 function pairRule(model, node, from, conversation) {
   const reason = 'the only other member has blocked';
   const obeysBlocks = hasSubject(model, conversation, node);
   if (obeysBlocks === NO) return rule(reason, NO);
 
   const others = model.accounts.filter((account) => account !== from);
-  const isIn = (account) => model.membership(account, conversation).at(node);
+  const isIn = (one) =>
+    and(model.membership(one, conversation).at(node), not(onlyReads(model, one, conversation).at(node)));
   const isAlone = (one) => and(isIn(one), ...others.filter((other) => other !== one).map((other) => not(isIn(other))));
   const isBlocked = or(...others.map((one) => and(isAlone(one), model.fact('blocks', one, from).at(node))));
   return rule(reason, and(obeysBlocks, isBlocked));

@@ -1,10 +1,11 @@
 /** Groups with a subject. Other operations write to them, and change their members. */
 
+import { callPlain } from '../clients/http.js';
 import { joining } from '../model/hosted.js';
 import { MAYBE, NO, YES, and, not, or, truth } from '../model/logic.js';
 import { KIND } from '../model/model.js';
 import { absence, rule } from '../model/rules.js';
-import { SUBJECT_PARTS, hasSubject, subjectField } from '../model/subjects.js';
+import { SUBJECT_PARTS, hasSubject, onlyReads, subjectField } from '../model/subjects.js';
 import { act, anyValue, setting } from './acting.js';
 
 const GROUPS = ['bike', 'ticket'];
@@ -69,4 +70,22 @@ export async function prepareGroup(step) {
     step.violation('group/prepare is wrong about who has left', `${outcome.body.leftUserIds}`, ...group.steps);
 }
 
-export const SUBJECTS = [{ name: 'prepare a group', weight: 2, run: prepareGroup }];
+/** Makes a member a reader, or lets a reader write again. */
+async function changeRole(step) {
+  const { model, random } = step;
+  const node = step.node();
+  const group = random.pick(model.conversations.filter((one) => hasSubject(model, one, node) === YES));
+  const account = group && random.pick(model.accounts.filter((one) => model.membership(one, group).at() === YES));
+  if (!account) return;
+
+  const fact = onlyReads(model, account, group);
+  const role = fact.value === YES ? 'write' : 'read';
+  const put = () => callPlain(node, 'conversations/put', { id: group.target, members: { [account.id]: role } });
+  const request = async () => step.did(`${node} lets ${account} ${role} in ${group}`, await put());
+  await step.change(node, [[fact, truth(role === 'read')]], request);
+}
+
+export const SUBJECTS = [
+  { name: 'prepare a group', weight: 2, run: prepareGroup },
+  { name: 'change a role', weight: 1, run: changeRole },
+];

@@ -2,20 +2,29 @@
 
 import { call } from '../clients/http.js';
 import { MAYBE, NO, YES } from '../model/logic.js';
-import { hasSubject } from '../model/subjects.js';
+import { hasSubject, onlyReads } from '../model/subjects.js';
 import { OBEYS } from '../model/visibility.js';
 import { marksOf } from './clients.js';
 
 const preparedGroups = (model) => model.conversations.filter(({ isPrepared }) => isPrepared);
 
-/** A member's `peer` is the other one of two members. */
-function checkPeer(check, account, group, { peer }) {
+/** A member's `peer` is the other one of two members who write. */
+function checkPeer(check, account, group, { peer, role }) {
   const { model } = check;
   const memberships = new Map(model.accounts.map((one) => [one, model.membership(one, group)]));
   if (hasSubject(model, group) !== YES || [...memberships.values()].some(({ value }) => value === MAYBE)) return;
 
-  const others = model.accounts.filter((one) => one !== account && memberships.get(one).value === YES);
-  const expected = others.length === 1 ? others[0].id : undefined;
+  const reads = (one) => onlyReads(model, one, group).value;
+  if (model.accounts.some((one) => reads(one) === MAYBE)) return;
+  check.expect((role === 'read') === (reads(account) === YES), 'names the wrong role', () => ({
+    subject: `${account} in ${group}`,
+    steps: [onlyReads(model, account, group).step],
+  }));
+
+  const others = model.accounts.filter(
+    (one) => one !== account && memberships.get(one).value === YES && reads(one) === NO,
+  );
+  const expected = others.length === 1 && reads(account) === NO ? others[0].id : undefined;
   check.expect(peer === expected, 'names the wrong peer', () => ({
     subject: `${account} in ${group}`,
     detail: `${peer} instead of ${expected} at ${check.node}`,

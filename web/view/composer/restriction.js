@@ -33,6 +33,7 @@ const TEXTS = new Map([
   ['policy_daily_writes', 'error.policy_daily_writes'],
   ['policy_new_chats', 'error.policy_new_chats'],
   ['read_only', 'thread.closed'],
+  ['reader', 'thread.reader'],
 ]);
 
 /** @param {Store} store @param {Conversation} c @param {string} reason */

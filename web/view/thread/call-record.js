@@ -3,6 +3,7 @@
  */
 
 import { outcomeText, recordOf, titleKey } from '../../model/calls.js';
+import { keyOf } from '../../model/conversation.js';
 import { CAMERA, PHONE } from '../call/icons.js';
 import { attachmentParts } from '../media/attachment-card.js';
 import { h } from '../dom.js';
@@ -12,8 +13,10 @@ import { h } from '../dom.js';
  * @returns {import('./types.js').Body}
  */
 export const callRecord = ({ canCall, call }) => ({
-  values({ item }, { ui: { t, now } }) {
-    const record = recordOf(item, now());
+  values({ item }, { ui: { t, now }, people }) {
+    // A member who only reads along has missed no call, and sees the outcome for the caller.
+    const isReader = people.group(keyOf(item.kind, item.target))?.role === 'read';
+    const record = recordOf(isReader ? { ...item, mine: true } : item, now());
     if (!record) return null;
 
     const { isVideo, outcome } = record;
