@@ -32,7 +32,7 @@ const AS_IN_PLAYWRIGHT = [
  * notifications, so the chat page does not offer them.
  */
 const IN_SHELL = [
-  'chat', 'chat-files', 'chat-messages', 'chat-search', 'chat-text', 'chat-writing', 'console', 'contacts', 'element', 'element-builtin', 'element-site',
+  'chat', 'chat-files', 'chat-masks', 'chat-messages', 'chat-search', 'chat-text', 'chat-writing', 'console', 'contacts', 'element', 'element-builtin', 'element-site',
   'groups', 'hosted-groups', 'public', 'public-everyday', 'uploads',
   'long/chat-content', 'long/chat-messages', 'long/chat-search', 'long/chat-text', 'long/console', 'long/contacts',
   'long/element', 'long/groups', 'extended/host-pages', 'long/hosted-groups',
