@@ -126,12 +126,22 @@ export class Unconfirmed extends EventTarget {
     if (await isDue) await this.#ask(request);
   }
 
+  /** Sends an edit, and notes at its message what masks have hidden. @param {MessageRef} message @param {object} content */
+  async #edit(message, content) {
+    const result = await this.client.edit(message, content);
+    const { store } = this.sending;
+    const item = store.threads.get(keyOf(message.kind, message.target))?.items.find(({ id }) => id === message.id);
+    if (!item || item.masked === result?.masked) return;
+    item.masked = result?.masked;
+    store.notify('thread');
+  }
+
   /** @param {Request} request */
   #ask(request) {
     const message = /** @type {import('../model/types.js').Item} */ (request.message);
     switch (request.change) {
       case 'edit':
-        return this.client.edit(message, request.content);
+        return this.#edit(message, request.content);
       case 'react':
         return this.client.react(message, request.emoji, request.isOn);
       case 'remove':

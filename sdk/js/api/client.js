@@ -383,11 +383,12 @@ export class Client extends Emitter {
    *
    * @param {MessageRef} message
    * @param {any} content
-   * @returns {Promise<void>}
+   * @returns {Promise<{masked?: string[]}>} `masked`: as in the result of `send`
    */
   async edit(message, content) {
     check({ content });
-    await this.#amend('edit', message, { content: JSON.parse(JSON.stringify(content)) });
+    const { masked } = await this.#amend('edit', message, { content: JSON.parse(JSON.stringify(content)) });
+    return { masked };
   }
 
   /**
