@@ -81,7 +81,7 @@ impl Services {
         let webhooks = Webhooks::new(config, hub, apps, &calls);
         let push = Push::new(config, hub, apps, &calls)?;
         let sign_in = SignIn::new(config, hub, apps, &calls);
-        let words = Words::new(hub, config.api.max_words, config.limits.content);
+        let words = Words::new(config, hub, apps);
 
         let api = hongyan_api::Services::new(config, hub, apps, &calls, files.clone());
         hongyan_hub::recalls::answer(hub, &calls);

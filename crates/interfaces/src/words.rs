@@ -1,26 +1,32 @@
-//! Sensitive words.
+//! Sensitive words and masks.
 
-use hongyan_core::model::Content;
-use std::sync::Arc;
+use hongyan_core::{model::Content, text::MaskKind};
+use std::{collections::BTreeSet, sync::Arc};
 
-/// Applies the sensitive words of apps.
+/// What masks have hidden.
+pub type Masked = BTreeSet<MaskKind>;
+
+/// Applies the sensitive words and the masks of apps.
 pub trait WordFilter: Send + Sync {
-    /// Whether an app has sensitive words.
+    /// Whether an app has sensitive words or masks.
     fn has(&self, app: &str) -> bool;
 
-    /// Checks the texts that clients display of a message.
-    fn check(&self, app: &str, class: &str, content: &Content) -> Verdict;
+    /// Whether an app has masks.
+    fn has_masks(&self, app: &str) -> bool;
 
-    /// Checks a plain text.
-    fn check_text(&self, app: &str, text: &str) -> Verdict<String>;
+    /// Checks the texts that clients display of a message. Adds what it hides to `masked`.
+    fn check(&self, app: &str, class: &str, content: &Content, masked: &mut Masked) -> Verdict;
+
+    /// Checks a plain text. Adds what it hides to `masked`.
+    fn check_text(&self, app: &str, text: &str, masked: &mut Masked) -> Verdict<String>;
 }
 
 /// The result of a check.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Verdict<T = Content> {
-    /// There is no sensitive word.
+    /// The text stays as it is.
     Pass,
-    /// Words were replaced. This is the result.
+    /// Words were replaced, or masks have hidden something. This is the result.
     Replaced(T),
     /// The message is refused.
     Blocked(Cause),
@@ -31,6 +37,8 @@ pub enum Verdict<T = Content> {
 pub enum Cause {
     /// It contains this word, as the app's list has it.
     Word(Arc<str>),
+    /// A mask of this kind refuses it.
+    Mask(MaskKind),
     /// Replacements make it too large.
     TooLarge,
     /// It is not UTF-8.

@@ -11,7 +11,7 @@ use hongyan_core::{
     },
     replica::{Answer, Piece, RoomEnd, VisitorNames},
 };
-use hongyan_interfaces::{push::Ended, search::Found};
+use hongyan_interfaces::{push::Ended, search::Found, words::Masked};
 use std::{sync::Arc, time::Duration};
 
 /// A frame for a client.
@@ -109,9 +109,9 @@ pub struct Welcome<'a> {
 pub enum Response {
     /// An answer of the state machine.
     Answer(Answer),
-    /// The answer to a send whose content was changed by a word list or by `before_send`, and the new
-    /// content.
-    Replaced(Answer, Content),
+    /// The answer to a send or an edit whose content was changed by a word list, a mask or `before_send`, the
+    /// new content, and what masks have hidden.
+    Replaced(Answer, Content, Masked),
     /// To `profile` and `profile_set`, and what the user may change.
     Profile(Profile, hongyan_config::sign_in::Editable),
     /// An object with the fields of the frame. Enough unless they contain messages, or an adapter reads them.

@@ -218,7 +218,7 @@ async fn ask_back_end(session: &Session, r: u64, message: &mut Outgoing) -> Resu
     let webhooks = &session.edge.features.webhooks;
     let checked = webhooks.before_send(&session.client.user, session.client.address, message).await;
     if checked.is_ok() && message.content != original && message.marks.call.is_none() {
-        session.replaced(r, &message.content);
+        session.replaced(r, &message.content, hongyan_interfaces::words::Masked::new());
     }
 
     // A retry of a stored message is acknowledged, even if the check now refuses it.

@@ -1,5 +1,5 @@
-//! Checks the texts of a request that other users can read: with the sensitive words, and with the webhook
-//! `before_send`. Each topic says which texts its requests have.
+//! Checks the texts of a request that other users can read: with the sensitive words and masks, and with the
+//! webhook `before_send`. Each topic says which texts its requests have.
 //!
 //! A *sensitive word* is either replaced or blocks its request. `before_send` asks the app's back end, which
 //! can also change or refuse a text.
@@ -13,7 +13,7 @@ use crate::{
     session::Session,
 };
 use hongyan_core::model::{Content, Conversation};
-use hongyan_interfaces::words::{Cause, Verdict};
+use hongyan_interfaces::words::{Cause, Masked, Verdict};
 use std::sync::Arc;
 
 /// A text in a request.
@@ -39,7 +39,7 @@ pub(super) fn plain_texts<'a>(
     texts.into_iter().map(|text| Text::Plain(class, text)).collect()
 }
 
-/// Applies the app's sensitive words to the texts of the request `r`.
+/// Applies the app's sensitive words and masks to the texts of the request `r`.
 pub(super) fn filter(session: &Session, r: u64, (_, texts): Texts<'_>) -> Result<(), ClientError> {
     for text in texts {
         match text {
@@ -48,9 +48,7 @@ pub(super) fn filter(session: &Session, r: u64, (_, texts): Texts<'_>) -> Result
                     plain(session, &mut push.text)?;
                     plain(session, &mut push.options.title)?;
                 }
-                if content(session, &message.class, &mut message.content)? {
-                    session.replaced(r, &message.content);
-                }
+                content(session, r, &message.class, &mut message.content)?;
             }
             Text::Plain(_, text) => {
                 plain(session, text)?;
@@ -94,7 +92,7 @@ pub(crate) async fn check_ids(
     conversation: &Conversation,
     ids: Vec<&str>,
 ) -> Result<(), ClientError> {
-    ids.iter().try_for_each(|id| key(session, id))?;
+    ids.iter().try_for_each(|id| displayed_id(session, id))?;
     if !session.edge.features.webhooks.checks_texts(session.client.user.app()) {
         return Ok(());
     }
@@ -137,21 +135,30 @@ async fn ask(
     checked.map_err(|why| checks::refusal(&why))
 }
 
-/// Applies the sensitive words to the content of a message. Returns whether something was replaced.
-pub(crate) fn content(session: &Session, class: &str, content: &mut Content) -> Result<bool, ClientError> {
-    let verdict = session.edge.features.words.check(session.client.user.app(), class, content);
+/// Applies the sensitive words and masks to the content of a message. The answer to the request `r` tells the
+/// sender what has changed.
+pub(crate) fn content(
+    session: &Session,
+    r: u64,
+    class: &str,
+    content: &mut Content,
+) -> Result<(), ClientError> {
+    let mut masked = Masked::new();
+    let verdict = session.edge.features.words.check(session.client.user.app(), class, content, &mut masked);
     if let Verdict::Replaced(new) = &verdict {
         charge_growth(session, content.json().len(), new.json().len());
+        session.replaced(r, new, masked);
     }
-    apply(verdict, content)
+    apply(verdict, content).map(drop)
 }
 
-/// Applies the sensitive words to a plain text. Returns whether something was replaced.
+/// Applies the sensitive words and masks to a plain text. Returns whether something was replaced.
 pub(crate) fn plain<T: AsRef<str> + From<String>>(
     session: &Session,
     text: &mut T,
 ) -> Result<bool, ClientError> {
-    let verdict = session.edge.features.words.check_text(session.client.user.app(), text.as_ref());
+    let words = &session.edge.features.words;
+    let verdict = words.check_text(session.client.user.app(), text.as_ref(), &mut Masked::new());
     if let Verdict::Replaced(new) = &verdict {
         charge_growth(session, text.as_ref().len(), new.len());
     }
@@ -163,9 +170,20 @@ fn charge_growth(session: &Session, before: usize, after: usize) {
     session.quota.frames.lock().charge_bytes(after.saturating_sub(before));
 }
 
-/// Refuses a key or an id with a blocking word.
+/// Refuses a key or an id with a blocking word, or with what a mask refuses.
 pub fn key(session: &Session, key: &str) -> Result<(), ClientError> {
     plain(session, &mut key.to_owned()).map(drop)
+}
+
+/// Like [`key`], for an id that clients display. It cannot be changed, so every mask refuses it.
+fn displayed_id(session: &Session, id: &str) -> Result<(), ClientError> {
+    let mut masked = Masked::new();
+    let verdict = session.edge.features.words.check_text(session.client.user.app(), id, &mut masked);
+    match (verdict, masked.first()) {
+        (Verdict::Blocked(cause), _) => Err(refusal(&cause)),
+        (_, Some(kind)) => Err(refusal(&Cause::Mask(*kind))),
+        (Verdict::Pass | Verdict::Replaced(_), None) => Ok(()),
+    }
 }
 
 /// Replaces or refuses a checked text. Returns whether it was replaced.
@@ -183,6 +201,10 @@ fn apply<T: Into<U>, U>(verdict: Verdict<T>, checked: &mut U) -> Result<bool, Cl
 /// The error for a blocked text. Only operators learn the word, so that users cannot probe the list.
 fn refusal(cause: &Cause) -> ClientError {
     let for_operators = match cause {
+        Cause::Mask(kind) => {
+            let why = format!("the app's mask \"{}\" refuses the text", kind.word());
+            return ClientError::new(Code::Contains(*kind), why);
+        }
         Cause::Word(word) => format!("the text contains the word “{word}”"),
         Cause::TooLarge => "the replacements of sensitive words make the text too large".into(),
         Cause::Unreadable => "the text is not UTF-8".into(),

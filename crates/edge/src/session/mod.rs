@@ -42,6 +42,7 @@ use hongyan_core::{
     token::{Introduction, PushLifetime},
 };
 use hongyan_hub::{Hub, apps::Secret};
+use hongyan_interfaces::words::Masked;
 use kept::{Held, KeptOrder, People};
 use outbox::Outbox;
 use parking_lot::Mutex;
@@ -184,13 +185,14 @@ struct State {
     /// The greatest id that [`Session::record_message_id`] has seen. It starts [`RECENT_ID_MARGIN`] after the
     /// beginning of the session, so that the ids of earlier sessions are not greater.
     newest: MessageId,
-    /// The contents that the server has changed, by request number, until the response is sent.
-    replaced: Vec<(u64, Content)>,
+    /// The contents that the server has changed, and what masks have hidden in them, by request number, until
+    /// the response is sent.
+    replaced: Vec<(u64, (Content, Masked))>,
     charges: Charges,
 }
 
 impl State {
-    fn take_replaced(&mut self, r: u64) -> Option<Content> {
+    fn take_replaced(&mut self, r: u64) -> Option<(Content, Masked)> {
         let place = self.replaced.iter().position(|(number, _)| *number == r)?;
         Some(self.replaced.swap_remove(place).1)
     }

@@ -15,6 +15,7 @@ use crate::protocol::{
 };
 use hongyan_core::{log::Item, model::Content};
 use hongyan_hub::Encoded;
+use hongyan_interfaces::words::Masked;
 use std::sync::atomic::Ordering;
 
 /// A session ends when the backlog of its outbox exceeds this many times `limits.outbox`. The state machine
@@ -144,16 +145,17 @@ impl Session {
         self.waker.wake();
     }
 
-    /// Records that the content of the request `r` was changed. The response then includes the new content.
-    pub(crate) fn replaced(&self, r: u64, content: &Content) {
+    /// Records that the content of the request `r` was changed. The response then includes the new content,
+    /// and what masks have hidden in this change or an earlier one.
+    pub(crate) fn replaced(&self, r: u64, content: &Content, mut masked: Masked) {
         // The other client protocol has no field for the new content.
         if self.tap.is_some() && !self.is_single() {
             return;
         }
 
         let mut state = self.state.lock();
-        state.take_replaced(r);
-        state.replaced.push((r, content.clone()));
+        masked.extend(state.take_replaced(r).into_iter().flat_map(|(_, earlier)| earlier));
+        state.replaced.push((r, (content.clone(), masked)));
     }
 
     /// Refuses the request `r`, or a frame without a number.

@@ -275,7 +275,7 @@ impl Port for Session {
         let mut state = self.state.lock();
         let charge = state.charges.take(r);
         let response = match state.take_replaced(r) {
-            Some(content) => Response::Replaced(answer, content),
+            Some((content, masked)) => Response::Replaced(answer, content, masked),
             None => Response::Answer(answer),
         };
         self.push(&mut state, &ServerFrame::Response(r, &response));

@@ -15,6 +15,15 @@ use hongyan_support::json_strings::{self, Found};
 use serde::de::IgnoredAny;
 use std::{cell::LazyCell, convert::Infallible};
 
+/// What a checked value is to its reader.
+#[derive(Clone, Copy)]
+pub(super) enum Part {
+    /// Clients display it.
+    Text,
+    /// A click opens it. Only masks apply, because an address contains any word by chance.
+    Target,
+}
+
 /// The notice whose `data` is only a text. In the others, it can be JSON of the application.
 const PLAIN_NOTICE: &str = "RC:InfoNtf";
 
@@ -80,10 +89,10 @@ pub(super) fn check(
     class: &str,
     content: &Content,
     max: usize,
-    check_text: impl Fn(&str) -> Verdict<String>,
+    mut check_text: impl FnMut(Part, &str) -> Verdict<String>,
 ) -> Verdict {
     let Ok(json) = std::str::from_utf8(content.json()) else { return Verdict::Blocked(Cause::Unreadable) };
-    match rewrite(json, class, &check_text) {
+    match rewrite(json, class, &mut check_text) {
         Ok(None) => Verdict::Pass,
         Ok(Some(json)) if json.len() <= max => Verdict::Replaced(Content::trusted(json.into())),
         Ok(Some(_)) => Verdict::Blocked(Cause::TooLarge),
@@ -107,7 +116,7 @@ fn replacement(verdict: Verdict<String>) -> Result<Option<String>, Cause> {
 fn rewrite(
     json: &str,
     class: &str,
-    check_text: &dyn Fn(&str) -> Verdict<String>,
+    check_text: &mut dyn FnMut(Part, &str) -> Verdict<String>,
 ) -> Result<Option<String>, Cause> {
     let is_object = json.trim_start().starts_with('{');
     let quoted = LazyCell::new(|| quoted_class(json));
@@ -125,6 +134,10 @@ fn rewrite(
             "referMsg" => (quoted.as_str(), value.inner),
             member => (class, member),
         };
+        if value_class == "RC:ImgTextMsg" && member == "url" {
+            return replacement(check_text(Part::Target, value.text));
+        }
+
         let is_text =
             is_text_of(value_class, member, value) || is_text_of_any_quote(value) || is_sender_name(value);
         let is_checked = is_mention(value) || (class.starts_with("RC:") && is_text);
@@ -135,7 +148,7 @@ fn rewrite(
         if member == "data" && !is_displayed_data(value) && is_json_object(value.text) {
             return rewrite_data(value.text, value_class, check_text);
         }
-        replacement(check_text(value.text))
+        replacement(check_text(Part::Text, value.text))
     })
 }
 
@@ -143,14 +156,14 @@ fn rewrite(
 fn rewrite_data(
     data: &str,
     class: &str,
-    check_text: &dyn Fn(&str) -> Verdict<String>,
+    check_text: &mut dyn FnMut(Part, &str) -> Verdict<String>,
 ) -> Result<Option<String>, Cause> {
     json_strings::rewrite(data, |value| {
         let is_structure = value.is_name || (value.is_number && !is_displayed_data(value));
         if is_structure && class != PLAIN_NOTICE {
             return Ok(None);
         }
-        replacement(check_text(value.text))
+        replacement(check_text(Part::Text, value.text))
     })
 }
 
@@ -161,7 +174,7 @@ mod tests {
 
     /// The content after `bad` is replaced with `***`.
     fn checked(class: &str, content: &Value) -> Value {
-        let replace = |text: &str| {
+        let replace = |_: Part, text: &str| {
             if text.contains("bad") { Verdict::Replaced(text.replace("bad", "***")) } else { Verdict::Pass }
         };
         match check(class, &Content::trusted(content.to_string().into()), 10_000, replace) {

@@ -1,4 +1,5 @@
-//! Sensitive words: each blocks the messages of clients that contain it, or is replaced in them.
+//! Sensitive words: each blocks the messages of clients that contain it, or is replaced in them. The *masks*
+//! of an app apply to the same texts, before its words.
 //!
 //! Each word is a record of its app. Every node keeps all words in memory, so a check does not wait for
 //! anything.
@@ -10,11 +11,14 @@ mod api;
 mod content;
 mod finder;
 mod list;
+mod masks;
 mod matching;
 
 pub use list::Word;
 pub use matching::Pattern;
 
+use content::Part;
+use hongyan_config::{Config, masks::Mask};
 use hongyan_core::{
     log::{FactKey, Table},
     model::{Content, UserKey},
@@ -22,9 +26,10 @@ use hongyan_core::{
     store::StoreError,
     text::normalise,
 };
-use hongyan_hub::{ActionError, Changed, Hub};
-use hongyan_interfaces::words::{Cause, Verdict, WordFilter};
+use hongyan_hub::{ActionError, Changed, Hub, apps::SharedApps};
+use hongyan_interfaces::words::{Cause, Masked, Verdict, WordFilter};
 use list::{Index, List};
+use masks::Masker;
 use parking_lot::RwLock;
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -49,7 +54,10 @@ pub enum NotChanged {
 /// The sensitive words of all apps.
 pub struct Words {
     hub: Hub,
+    apps: SharedApps,
+    masker: Masker,
     max_words: usize,
+    /// A message is blocked if replacements make it larger than this, in bytes.
     max_content: usize,
     lists: RwLock<BTreeMap<Arc<str>, List>>,
     /// Held from a read of the store until `lists` has its result, so that an older result cannot replace a
@@ -60,32 +68,59 @@ pub struct Words {
 }
 
 impl WordFilter for Words {
-    fn check(&self, app: &str, class: &str, content: &Content) -> Verdict {
-        let lists = self.lists.read();
-        let Some(list) = lists.get(app) else { return Verdict::Pass };
-        content::check(class, content, self.max_content, |text| list.check(text, self.max_content))
-    }
-
     fn has(&self, app: &str) -> bool {
-        self.lists.read().contains_key(app)
+        self.lists.read().contains_key(app) || self.has_masks(app)
     }
 
-    fn check_text(&self, app: &str, text: &str) -> Verdict<String> {
-        self.lists.read().get(app).map_or(Verdict::Pass, |list| list.check(text, self.max_content))
+    fn has_masks(&self, app: &str) -> bool {
+        self.apps.now().get(app).is_some_and(|app| !app.masks.is_empty())
+    }
+
+    fn check(&self, app: &str, class: &str, content: &Content, masked: &mut Masked) -> Verdict {
+        let apps = self.apps.now();
+        let masks = apps.get(app).map_or_default(|app| app.masks.all());
+        let lists = self.lists.read();
+        let list = lists.get(app);
+        if masks.is_empty() && list.is_none() {
+            return Verdict::Pass;
+        }
+
+        content::check(class, content, self.max_content, |part, text| match part {
+            Part::Text => self.apply(masks, list, text, masked),
+            Part::Target => self.apply(masks, None, text, masked),
+        })
+    }
+
+    fn check_text(&self, app: &str, text: &str, masked: &mut Masked) -> Verdict<String> {
+        let apps = self.apps.now();
+        let masks = apps.get(app).map_or_default(|app| app.masks.all());
+        self.apply(masks, self.lists.read().get(app), text, masked)
     }
 }
 
 impl Words {
+    /// Applies masks and then words. In the other order, a replaced word could disguise an address.
+    fn apply(&self, masks: &[Mask], list: Option<&List>, text: &str, masked: &mut Masked) -> Verdict<String> {
+        let check_words = |text: &str| list.map_or(Verdict::Pass, |list| list.check(text, self.max_content));
+        match self.masker.check(masks, text, masked) {
+            Verdict::Pass => check_words(text),
+            Verdict::Replaced(hidden) => match check_words(&hidden) {
+                Verdict::Pass => Verdict::Replaced(hidden),
+                verdict @ (Verdict::Replaced(_) | Verdict::Blocked(_)) => verdict,
+            },
+            refused @ Verdict::Blocked(_) => refused,
+        }
+    }
+
     /// No words until [`Self::load`].
-    ///
-    /// * `max_words`: limit per app.
-    /// * `max_content`: a message is blocked if replacements make it larger than this, in bytes.
     #[must_use]
-    pub fn new(hub: &Hub, max_words: usize, max_content: usize) -> Arc<Self> {
+    pub fn new(config: &Config, hub: &Hub, apps: &SharedApps) -> Arc<Self> {
         Arc::new(Self {
             hub: hub.clone(),
-            max_words,
-            max_content,
+            apps: apps.clone(),
+            masker: Masker::new(&[&config.files.public_url, &config.mesh.public_url]),
+            max_words: config.api.max_words,
+            max_content: config.limits.content,
             lists: RwLock::default(),
             updating: tokio::sync::Mutex::default(),
             changing: tokio::sync::Mutex::default(),

@@ -38,9 +38,12 @@ pub(super) fn fields(object: &mut Object<'_>, user: &UserKey, response: &Respons
             // The session replaces `MayRelay` with the credentials.
             CallAnswer::Changed(_) | CallAnswer::MayRelay => {}
         },
-        Response::Replaced(answer, content) => {
+        Response::Replaced(answer, content, masked) => {
             fields(object, user, &Response::Answer(answer.clone()));
             object.key("content").extend_from_slice(content.json());
+            if !masked.is_empty() {
+                object.texts("masked", &masked.iter().map(|kind| kind.word()).collect::<Vec<_>>());
+            }
         }
 
         // The user's own account.

@@ -19,6 +19,7 @@ use hongyan_core::{
     replica::{self, Caller, NewPiece, Outgoing, Refused, Request},
 };
 use hongyan_hub::streams;
+use hongyan_interfaces::words::Masked;
 use std::sync::Arc;
 
 /// A text of up to this many bytes is checked in place, because that is faster than handing it to another
@@ -76,20 +77,24 @@ pub(crate) async fn edit(
     };
     // An edit of another user's message needs no filter, because the state machine refuses it.
     if original.sender() == session.client.user.id() {
-        filter_edit(&session, &mut edited).await?;
+        filter_edit(&session, r, &mut edited).await?;
     }
 
     submit(&session, r, Request::Amend { conversation, id, change: Amend::Edit(edited.content) }).await
 }
 
 /// Applies the rules about mentions and quotes, the sensitive words and the webhook `before_send` to an edited message.
-async fn filter_edit(session: &Session, edited: &mut Outgoing) -> Result<(), ClientError> {
+async fn filter_edit(session: &Session, r: u64, edited: &mut Outgoing) -> Result<(), ClientError> {
     strangers::check_mentions(session, edited.kind, &edited.to, &edited.content).await?;
     checks::drop_recalled_quote(session, edited).await?;
-    texts::content(session, &edited.class, &mut edited.content)?;
+    texts::content(session, r, &edited.class, &mut edited.content)?;
 
     let webhooks = &session.edge.features.webhooks;
+    let filtered = edited.content.clone();
     let checked = webhooks.before_send(&session.client.user, session.client.address, edited).await;
+    if edited.content != filtered {
+        session.replaced(r, &edited.content, Masked::new());
+    }
     checked.map_err(|why| checks::refusal(&why))
 }
 
@@ -176,7 +181,9 @@ pub(crate) fn piece(
     text: Arc<str>,
     whole: bool,
 ) -> Result<Box<NewPiece>, ClientError> {
-    if session.edge.features.webhooks.checks_messages(session.client.user.app()) {
+    // Readers would see the beginning of a number or an address before a mask can recognise it.
+    let app = session.client.user.app();
+    if session.edge.features.webhooks.checks_messages(app) || session.edge.features.words.has_masks(app) {
         return Err(ClientError::new(
             Code::NotSupported,
             "the application checks each message, so readers get only the finished one",

@@ -1,0 +1,103 @@
+//! Finds email addresses and links in a folded text, also those that are spelled out, as in
+//! `ann (at) example dot com`.
+//!
+//! The number of labels in a domain is bounded, so that no search reads far beyond its match.
+
+use super::compiled;
+use regex::Regex;
+use std::{ops::Range, sync::LazyLock};
+
+const LABEL: &str = "[a-z0-9À-ÖØ-öø-ž][a-z0-9À-ÖØ-öø-ž-]*";
+const MAILBOX: &str = "[a-z0-9À-ÖØ-öø-ž][a-z0-9À-ÖØ-öø-ž._%+-]*";
+/// The end of a word. Chinese can follow without a space.
+const END: &str = r"(?-u:\b)";
+
+const SPELLED_DOT: &str =
+    r"(?: ?[(\[{<【] ?(?:dot|punkt|点|\.) ?[)\]}>】] ?| (?:dot|punkt|\.) | ?[点點。] ?)";
+/// Spellings of `@` that mean nothing else.
+const AT: &str = r"(?:@| @ | ?[(\[{<【] ?(?:at|ät|a|@) ?[)\]}>】] ?| (?:ät|klammeraffe) | ?艾特 ?)";
+
+/// Top-level domains that count even after a spelled dot.
+const COMMON: &str = "(?:com|net|org|edu|de|ch|cn|uk)";
+/// Those that are rarely words or the extensions of files.
+const DISTINCT: &str = "(?:com|net|org|edu|gov|info|biz|io|co|uk|de|ch|cn|eu|fr|nl|ru|jp|kr|tw|hk|sg|au|nz|ca|br|\
+                        mx|tr|vn|dk|se|cz|ua|xyz|vip|cc|tv|gg|ly|dev|shop|icu)";
+/// Those that count only with a path or a subdomain, because a space can be missing after a sentence.
+const AMBIGUOUS: &str = "(?:at|me|to|so|it|in|is|us|es|be|no|pl|pt|id|ai|ee|gl|im|li|app|top|site|online|store|\
+                         club|link|live|page|blog|pro|tech)";
+/// Providers of mailboxes, before which even a plain `at` means `@`.
+const PROVIDERS: &str = "(?:gmail|googlemail|hotmail|outlook|yahoo|icloud|proton|protonmail|gmx|web|t-online|foxmail|qq|163|126|sina)";
+
+const SCHEMES: [&str; 3] = ["https://", "http://", "ftp://"];
+/// `the dot com bubble` names no site.
+const ARTICLES: [&str; 5] = ["the ", "a ", "der ", "den ", "ein "];
+
+static EMAIL: LazyLock<Regex> = LazyLock::new(|| compiled(&email_pattern()));
+static LINK_START: LazyLock<Regex> = LazyLock::new(|| compiled(&link_pattern()));
+
+pub(super) fn email_pattern() -> String {
+    let dot = format!(r"(?:\.|{SPELLED_DOT})");
+    let domain = format!(r"{LABEL}(?:{dot}{LABEL}){{0,3}}");
+    let after_mailbox = [
+        format!(r"{AT}{domain}{SPELLED_DOT}{COMMON}"),
+        format!(r"{AT}(?:{LABEL}\.){{1,5}}[a-z]{{2,}}"),
+        format!(r" at {domain}{SPELLED_DOT}{COMMON}"),
+        format!(r"(?: at | @|@ |#){PROVIDERS}{dot}(?:{DISTINCT}|{AMBIGUOUS})"),
+        format!(r"@{PROVIDERS}"),
+        r"[0-9] at (?:gmail|hotmail|gmx)".to_owned(),
+    ];
+    format!("{MAILBOX}(?: (?:dot|punkt) {MAILBOX})?(?:{}){END}", after_mailbox.join("|"))
+}
+
+/// Matches the scheme or the host of a link.
+pub(super) fn link_pattern() -> String {
+    let labels = format!(r"(?:{LABEL}\.){{1,5}}");
+    let starts = [
+        // A host in another script belongs to the link, unlike the Chinese after a path.
+        format!(r"(?:{})(?:[^\s!-~]+|[!-~])", SCHEMES.join("|")),
+        format!(r"{END}www\.(?:[^\s!-~]+|{LABEL})\.{LABEL}"),
+        format!(r"{LABEL}(?:(?:\.|{SPELLED_DOT}){LABEL}){{0,3}}{SPELLED_DOT}{COMMON}{END}"),
+        format!(r"{labels}{DISTINCT}{END}"),
+        format!(r"{labels}{AMBIGUOUS}/[a-z0-9@+]"),
+        format!(r"{LABEL}\.{LABEL}\.{AMBIGUOUS}{END}"),
+    ];
+    starts.join("|")
+}
+
+pub(super) fn emails(folded: &str) -> Vec<Range<usize>> {
+    EMAIL.find_iter(folded).map(|email| email.range()).collect()
+}
+
+/// The links, in their order. The domains of `emails` are none, and neither is a mention such as `@ann.de`.
+pub(super) fn links(folded: &str, emails: &[Range<usize>]) -> Vec<Range<usize>> {
+    let mut links = Vec::new();
+    let mut at = 0;
+    while let Some(found) = LINK_START.find_at(folded, at) {
+        let head = found.as_str();
+        let has_scheme = SCHEMES.iter().any(|scheme| head.starts_with(scheme));
+        let is_clickable = has_scheme || head.starts_with("www.");
+        let is_prose = ARTICLES.iter().any(|article| head.starts_with(article));
+        let is_name = folded[..found.start()].ends_with('@') || super::overlaps(emails, &found.range());
+
+        at = found.end();
+        if is_clickable || !(is_prose || is_name) {
+            let rest = &folded[at..];
+            if is_clickable || head.contains('/') || rest.starts_with(['/', '?', ':', '.']) {
+                at += tail_length(rest);
+            }
+            links.push(found.start()..at);
+        }
+    }
+    links
+}
+
+/// How much of a text continues a link. A bracket that the link has not opened ends it, and punctuation at
+/// its end belongs to the sentence.
+fn tail_length(rest: &str) -> usize {
+    let mut depth = 0_i32;
+    let end = rest.find(|c: char| {
+        depth += i32::from("([{".contains(c)) - i32::from(")]}".contains(c));
+        depth < 0 || "<>\"`".contains(c) || !matches!(c, '!'..='~' | 'À'..='ž')
+    });
+    rest[..end.unwrap_or(rest.len())].trim_end_matches(|c| ".,;:!?'(*_~".contains(c)).len()
+}

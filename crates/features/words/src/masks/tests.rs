@@ -1,0 +1,97 @@
+use super::*;
+use hongyan_config::masks::Masks;
+use proptest::{collection::vec, prelude::*, sample::select};
+
+const ALL: &str = "phone,email,link";
+const FILE: &str = "https://im.example.com/v1/files/0171392001200171392001200171392a";
+
+static MASKER: LazyLock<Masker> = LazyLock::new(|| Masker::new(&["https://im.example.com/", ""]));
+
+fn check(masks: &str, text: &str) -> Verdict<String> {
+    MASKER.check(Masks::from(masks).all(), text, &mut Masked::new())
+}
+
+/// What readers see.
+fn shown(masks: &str, text: &str) -> String {
+    match check(masks, text) {
+        Verdict::Pass => text.into(),
+        Verdict::Replaced(text) => text,
+        Verdict::Blocked(cause) => panic!("{text} is refused: {cause:?}"),
+    }
+}
+
+/// The 200 texts of a file in which more or fewer letters and digits are hidden than its labels say.
+fn mistakes(file: &str) -> Vec<String> {
+    let letters = |text: &str| text.replace(|c: char| !c.is_alphanumeric(), "");
+    let texts: Vec<_> = file.lines().filter(|line| !line.starts_with("# ")).collect();
+    assert_eq!(texts.len(), 200);
+
+    let mistake = |labelled: &str| {
+        let text = labelled.replace(['⟦', '⟧'], "");
+        let kept: String = labelled.split(['⟦', '⟧']).step_by(2).collect();
+        let shown = shown(ALL, &text);
+        (letters(&shown) != letters(&kept)).then(|| format!("{text} => {shown}"))
+    };
+    texts.into_iter().filter_map(mistake).collect()
+}
+
+#[test]
+fn the_labelled_texts_have_the_rates_that_the_manual_states() {
+    let missed = mistakes(include_str!("masked.txt"));
+    let damaged = mistakes(include_str!("unmasked.txt"));
+    assert_eq!((missed.len(), damaged.len()), (5, 0), "{missed:#?} {damaged:#?}");
+}
+
+#[test]
+fn each_mask_hides_only_its_kind() {
+    let text = "0171 3920012, ann@example.com, example.com/0171392001";
+    assert_eq!(shown("phone", text), "•••, ann@example.com, example.com/0171392001");
+    assert_eq!(shown("email", text), "0171 3920012, •••, example.com/0171392001");
+    assert_eq!(shown("link", text), "0171 3920012, ann@example.com, •••");
+    assert_eq!(shown("phone", "https://wa.me/491713920012"), "https://wa.me/•••");
+}
+
+#[test]
+fn a_refusing_mask_counts_even_within_one_that_hides() {
+    let refused = Verdict::Blocked(Cause::Mask(MaskKind::Phone));
+    assert_eq!(check("email,phone:refuse", "13800138000@example.com"), refused);
+}
+
+#[test]
+fn markdown_conceals_nothing_and_stays_if_it_can() {
+    assert_eq!(shown(ALL, "**Call** 0171 3920012"), "**Call** •••");
+    assert_eq!(shown(ALL, "[https://a.example](https://b.example)"), "[•••](•••)");
+    for text in ["`01`71`39`20012", "0171&nbsp;3920012", "ann@exam**ple**.com", r"exam\*\*ple.c\*\*om"] {
+        assert_eq!(shown(ALL, text), HIDDEN, "{text}");
+    }
+    assert_eq!(shown("phone", "0171[39](https://example.com)20012"), HIDDEN);
+}
+
+#[test]
+fn only_the_links_of_own_files_stay() {
+    let text = format!("{FILE}?download and ![]({FILE})");
+    assert_eq!(check("phone,link,/[0-9]{9}/", &text), Verdict::Pass);
+    assert_eq!(shown(ALL, &FILE.replace("im.", "other.")), HIDDEN);
+    assert_eq!(shown(ALL, &format!("{FILE}?0171-3920012")), format!("{FILE}?•••"));
+}
+
+#[test]
+fn a_pattern_matches_the_text_and_its_folded_form() {
+    assert_eq!(shown("/qq ?[0-9]{5,}/", "加ＱＱ １２３\u{200b}４５吧"), "加•••吧");
+    assert_eq!(shown("/微信：[a-z]+/,/tür/", "微信：Ann, TÜR"), "•••, •••");
+    assert_eq!(shown("/a/", &"a ".repeat(MAX_MATCHES)), "••• ".repeat(MAX_MATCHES));
+    assert_eq!(check("/a/", &"a ".repeat(MAX_MATCHES + 1)), Verdict::Blocked(Cause::Mask(MaskKind::Pattern)));
+}
+
+proptest! {
+    #[test]
+    fn any_text_is_checked_and_what_precedes_a_sentence_does_not_conceal_its_number(
+        parts in vec(select(&[
+            "0", "138", "０", "½", "…", "\u{200b}", "一", "one", "o", " ", "+", "(", ")", ".", "@", "ü", "com",
+            "https://", "www.", "点", "*", "[", "\\", "\n", "\u{0}", FILE,
+        ][..]), 0..24),
+    ) {
+        let shown = shown(ALL, &format!("{} so call +49 171 3920012", parts.concat()));
+        prop_assert!(shown.ends_with("so call •••"), "{shown}");
+    }
+}
