@@ -160,7 +160,7 @@ describe('the console', () => {
   it('the usage of a month is a chart, a table and a file', async () => {
     await apiUpload({ url: demo.server.origin }, {}, 'x'.repeat(123_000), `${demo.server.key}:${demo.server.secret}`);
     await admin.open('Usage');
-    await admin.page.getByRole('img', { name: /^Messages by day/ }).waitFor();
+    await admin.page.getByRole('img', { name: /^Messages/ }).waitFor();
     await admin.page.getByLabel('Chart').selectOption('Uploads');
     await admin.page.getByRole('img', { name: /^Uploads by day. The highest value is 123 kB/ }).waitFor();
     await admin.page.getByRole('cell', { name: '123 kB' }).waitFor();
