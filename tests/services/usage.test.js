@@ -107,8 +107,9 @@ test('a month has all its days, and a wrong period is refused with the name of i
 test('a node writes its figures only if they have changed', async () => {
   await settled(east, west);
   await job(east, 'usage').run();
-  const saved = await vector(east);
   await connect(east, 'ann', 'tablet');
+  await settled(east, west);
+  const saved = await vector(east);
   await job(east, 'usage').run();
   assert.equal(await vector(east), saved);
   await assertUsage({}, east, west);

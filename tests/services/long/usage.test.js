@@ -7,6 +7,7 @@ import { job, settled } from '../../support/admin.js';
 import { Nodes } from '../../support/configured-nodes.js';
 import { Device } from '../../support/frame-client.js';
 import { needs } from '../../support/needs.js';
+import { runCommand } from '../../support/node-process.js';
 import { call, callPlain } from '../../support/server-api.js';
 import { until } from '../../support/wait.js';
 import { WITH_CLOCK, asMachine, ownClock } from '../support/clock.js';
@@ -52,7 +53,13 @@ test('a session over midnight counts on both days, and the figures are kept for 
   async function visitLater(days, ...command) {
     await node.stop('SIGTERM');
     setAhead((days * DAY) / 1000);
-    if (command.length > 0) assert.equal((await node.command(...command)).code, 0);
+    if (command.length > 0) {
+      const { code, err } = await runCommand(
+        [...command, '--data', node.data, '--set', `node=${node.name}`],
+        node.environment,
+      );
+      assert.equal(code, 0, err);
+    }
     await node.start();
     (await Device.connect(node, 'bo')).close();
     await job(node, 'usage').run();
