@@ -90,7 +90,7 @@ export class Conversations {
    *
    * @param {T.Id} id
    * @param {T.ConversationFields & {members: T.Members<T.Role>}} fields
-   * @returns {Promise<T.Conversation & {left: string[]}>}
+   * @returns {Promise<T.PutConversation>}
    */
   put(id, fields) {
     return this.#api.send('conversations/put', { ...fields, id });

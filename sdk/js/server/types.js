@@ -55,6 +55,8 @@
 
 /** @typedef {ConversationSummary & {members: Record<string, Role>, next: string | null}} Conversation */
 
+/** @typedef {Conversation & {left: string[]}} PutConversation */
+
 /** @typedef {{conversations: (ConversationSummary & {role?: Role})[], next: string | null}} ConversationPage */
 
 /**
