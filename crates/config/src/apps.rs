@@ -159,8 +159,12 @@ pub(super) fn lost_protections(
     replacing: &[(App, Origin)],
     later: &Origin,
 ) -> Vec<Problem> {
-    let is_protected =
-        |app: &App| app.policy == Preset::Public || app.disabled || !app.webhooks.before_send.is_empty();
+    let is_protected = |app: &App| {
+        app.policy == Preset::Public
+            || app.disabled
+            || !app.webhooks.before_send.is_empty()
+            || !app.masks.is_empty()
+    };
     let is_lost = |app: &App| replacing.iter().any(|(other, _)| other.key == app.key && !is_protected(other));
     let problem = |(app, origin): &(App, Origin)| {
         let why = format!(

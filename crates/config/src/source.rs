@@ -207,6 +207,10 @@ fn set_field(app: &mut App, field: &str, value: Value) -> Result<(), String> {
         ("policy", value) => {
             app.policy = value.try_into().map_err(|_| "must be \"public\" or \"trusted\"")?;
         }
+        ("masks", value) => {
+            app.masks =
+                value.try_into().map_err(|_| "must be a text such as \"phone,email\", or a list of texts")?;
+        }
         ("reports", value) => {
             app.reports = value.try_into().map_err(|_| "must be true, false or \"auto\"")?;
         }

@@ -186,7 +186,7 @@ pub static KEYS: &[Key] = &[
     key("api.calls_per_second", Kind::Integer(0..=1_000_000, "calls a second"),
         "Average rate of requests per app. 0: no limit"),
     tuning("api.max_words", Kind::Integer(0..=1_000_000, "words"),
-        "Largest number of [sensitive words](server-api.md#sensitive-words) of an app"),
+        "Largest number of [sensitive words](masking.md#sensitive-words) of an app"),
 
     key("search.enabled", Kind::Bool,
         "Whether users can [search their messages](search.md) on this node. If not, it deletes its index"),

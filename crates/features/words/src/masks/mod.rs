@@ -84,7 +84,8 @@ impl Masker {
             return Ok(hidden);
         }
 
-        let plain = hongyan_plain::plain_form(source);
+        // Other clients take stars for marks where the chat page shows them.
+        let plain = hongyan_plain::plain_form(source).replace("**", "");
         if plain == source {
             return Ok(hidden);
         }

@@ -61,7 +61,7 @@ fn a_refusing_mask_counts_even_within_one_that_hides() {
 fn markdown_conceals_nothing_and_stays_if_it_can() {
     assert_eq!(shown(ALL, "**Call** 0171 3920012"), "**Call** •••");
     assert_eq!(shown(ALL, "[https://a.example](https://b.example)"), "[•••](•••)");
-    for text in ["`01`71`39`20012", "0171&nbsp;3920012", "ann@exam**ple**.com", r"exam\*\*ple.c\*\*om"] {
+    for text in ["01**71**39`200`12", "0171&nbsp;3920012", "ann@exam**ple**.com", r"exam\*\*ple.c\*\*om"] {
         assert_eq!(shown(ALL, text), HIDDEN, "{text}");
     }
     assert_eq!(shown("phone", "0171[39](https://example.com)20012"), HIDDEN);
