@@ -102,9 +102,12 @@ export const BACK_END = [
           const pages = new Map();
           for (const conversation of conversationsOf(check.model, account, Object.keys(QUERIES).map(Number)))
             pages.set(conversation, await list(check, account, conversation));
-          const isListed = (text) =>
-            ['message', 'edit'].includes(text.role) && pages.get(text.conversation)?.length > 0;
-          check.compare(account, marksIn(JSON.stringify([...pages.values()])), isListed);
+          // A content that is no JSON object is not returned.
+          const isObject = ({ role, isSearchable }) => role === 'edit' || (role === 'message' && isSearchable);
+          const isListed = (text) => isObject(text) && pages.get(text.conversation)?.length > 0;
+          // `file` has the name of the upload, which the link tells anybody. The reader of files checks the link.
+          const json = JSON.stringify([...pages.values()], (name, value) => (name === 'file' ? value?.url : value));
+          check.compare(account, marksIn(json), isListed);
         },
         [check.random.pick(check.model.accounts)],
       ),

@@ -18,14 +18,14 @@ use serde_json::{Value, json};
 use std::sync::Arc;
 
 shapes! {
-    /// The file of a message. Of one that is gone or on another server, only the link may be known.
+    /// The file of a message. If it is gone or on another server, `name` and `type` can be empty, and `size` 0.
     pub(crate) PlainAttachment {
         "url": String,
-        "name": Nullable<String>,
+        "name": String,
         /// In bytes.
-        "size": Nullable<i64>,
+        "size": i64,
         /// The media type, such as `image/png`.
-        "type": Nullable<String>,
+        "type": String,
     }
 
     /// A message. It has one of `conversation`, `room` and `to`.
@@ -114,7 +114,9 @@ fn file(url: &str, content: &Value, files: &[FileInfo]) -> Value {
     match files.iter().find(|file| Some(file.id) == id) {
         Some(file) => json!({ "url": url, "name": file.name, "size": file.size, "type": file.media_type }),
         None => {
-            json!({ "url": url, "name": content["name"].as_str(), "size": content["size"].as_i64(), "type": null })
+            let name = content["name"].as_str().unwrap_or_default();
+            let size = content["size"].as_i64().unwrap_or_default();
+            json!({ "url": url, "name": name, "size": size, "type": "" })
         }
     }
 }
