@@ -7,6 +7,7 @@ import { exif, jpegSegment, PLACE } from '../../web/test/support/photos.js';
 import { holds, inspect, saved, useChatPage } from './support/chat-page.js';
 import { it } from './support/it.js';
 import { DESK, Person, PHONE } from './support/person.js';
+import { callPlain } from '../support/server-api.js';
 import { until } from '../support/wait.js';
 
 useChatPage();
@@ -112,5 +113,34 @@ describe('files in the chat page', () => {
     await ann.page.getByRole('button', { name: 'Files', exact: true }).click();
     await ann.page.getByRole('dialog').getByRole('link', { name: report.name }).waitFor();
     for (const one of [ann, bo]) await one.leave();
+  });
+
+  it('a photo of the back end arrives upright, and its video with a first frame', async () => {
+    const cleo = await Person.login('Cleo');
+    const wide = await cleo.page.screenshot({ type: 'jpeg', clip: { x: 0, y: 0, width: 400, height: 340 } });
+    const turn = jpegSegment(0xe1, Buffer.concat([Buffer.from('Exif\0\0'), exif(6)]));
+    const files = {
+      'photo.jpg': Buffer.concat([wide.subarray(0, 2), turn, wide.subarray(2)]),
+      'film.webm': Buffer.from(await cleo.page.evaluate(film), 'base64'),
+      'sheet.pdf': Buffer.from('%PDF-1.7'),
+    };
+    const { origin: url, key, secret } = Person.server;
+    const plain = (name, fields, bytes) => callPlain({ url }, name, fields, { app: { key, secret }, bytes });
+    await plain('users/put', { id: 'tutor', name: 'Tutor' });
+
+    for (const [name, bytes] of Object.entries(files)) {
+      const { id } = await plain('files/upload', { from: 'tutor', name }, bytes);
+      await plain('messages/send', { from: 'tutor', to: 'cleo', file: id, text: `About ${name}` });
+    }
+
+    await cleo.open('Tutor');
+    await holds(cleo.page, "document.querySelector('.photo video')?.videoWidth === 320");
+    const isUpright = (img) => img.complete && img.naturalHeight > img.naturalWidth;
+    await until(
+      () => cleo.message('About photo.jpg').locator('.photo img').evaluate(isUpright),
+      'the photo is upright',
+    );
+    await cleo.message('About sheet.pdf').getByRole('link').waitFor();
+    await inspect(cleo, 'files-of-back-end');
   });
 });

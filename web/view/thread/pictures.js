@@ -80,25 +80,43 @@ export function image({ data, url }, { ui, actions, item }) {
   return { kind: 'image', body: h('div', {}, thumbnail ? photo() : remotePicture(ui, url, photo)) };
 }
 
+/**
+ * Stands in for the thumbnail of a video. Once the browser knows the length, it is written into `time`.
+ *
+ * @param {import('../ui.js').Ui} ui
+ * @param {string} url
+ * @param {HTMLElement} time
+ */
+function firstFrame({ t, links }, url, time) {
+  // Without a position, Safari draws no frame.
+  const frame = h('video', { src: `${links.fileUrl(url)}#t=0.001`, preload: 'metadata', 'aria-hidden': 'true' });
+  frame.addEventListener('loadedmetadata', () => {
+    if (Number.isFinite(frame.duration)) time.textContent = t.number(duration(Math.round(frame.duration)));
+  });
+  return frame;
+}
+
 /** @param {Shown<'video'>} what @param {RowContext} context */
-export function video({ data, url, seconds, name }, { ui: { t }, actions, item }) {
+export function video({ data, url, seconds, name }, { ui, actions, item }) {
+  const { t, links } = ui;
   const onclick = () => actions.view(item());
   /** @param {string} style @param {Element[]} inner */
   const around = (style, inner) =>
     url ? h('button', { type: 'button', onclick, class: style }, inner) : h('div', { class: style }, inner);
 
   const still = pictureSource(data);
-  if (!still) {
-    const facts = [t.number(duration(seconds)), t(url ? 'video.open' : 'file.none')];
+  const length = seconds ? t.number(duration(seconds)) : '';
+  // In a chatroom, thousands would load the file at once.
+  if (!still && (!links.isOwnFile(url) || item().kind === KIND.room)) {
+    const facts = [length, t(url ? 'video.open' : 'file.none')];
     return { kind: 'file', body: around('attachment', attachmentParts('film', name || t('preview.video'), facts)) };
   }
 
-  const inner = [
-    h('img', { ...thumbnailSource(still), alt: t('video.open') }),
-    h('span', { class: 'photo-play' }, icon('play')),
-    h('span', { class: 'photo-time' }, t.number(duration(seconds))),
-  ];
-  return { kind: 'image', body: around('photo', inner) };
+  const time = h('span', { class: 'photo-time' }, length);
+  const preview = still
+    ? [h('img', { ...thumbnailSource(still), alt: t('video.open') })]
+    : [firstFrame(ui, url, time), h('span', { class: 'sr-only' }, t('video.open'))];
+  return { kind: 'image', body: around('photo', [...preview, h('span', { class: 'photo-play' }, icon('play')), time]) };
 }
 
 /** @param {Shown<'card'>} what @param {RowContext} context */
