@@ -46,8 +46,9 @@ site.test('an edit and a recall each have one signed event, whichever node accep
   const webhook = new Webhook(`whsec_${btoa(app.secret)}`);
   const events = requests.flatMap(({ body, headers }) => webhook.verify(body, headers));
   const { sentTime } = events[0].message;
-  const message = { messageUID: sent.id, conversationType: 1, fromUserId: 'ann', targetId: 'bo', sentTime };
-  const editedMessage = { ...message, objectName: 'RC:TxtMsg', content: '{"content":"改过了"}' };
+  const plain = { id: sent.id, from: 'ann', to: 'bo' };
+  const message = { ...plain, messageUID: sent.id, conversationType: 1, fromUserId: 'ann', targetId: 'bo', sentTime };
+  const editedMessage = { ...message, text: '改过了', objectName: 'RC:TxtMsg', content: '{"content":"改过了"}' };
   const [first, second] = events.map(({ id, time }) => ({ id, time }));
   assert.deepEqual(events, [
     { ...first, event: 'message.edited', message: editedMessage },

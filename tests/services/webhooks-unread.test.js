@@ -47,6 +47,9 @@ site.test(
     const where = { userId: 'bo', conversationType: 3, targetId: 'bike' };
     const sentTime = (await app.call('message/get', { ...where, messageUID })).message.msgTime;
     const message = {
+      id: messageUID,
+      from: 'ann',
+      text: '还在吗？',
       messageUID,
       fromUserId: 'ann',
       objectName: 'RC:TxtMsg',
@@ -54,7 +57,8 @@ site.test(
       sentTime,
       source: 'Server',
     };
-    assert.deepEqual(entry, { event: 'conversation.unread', ...where, unread: 1, subject, message });
+    const plain = { user: 'bo', conversation: 'bike' };
+    assert.deepEqual(entry, { event: 'conversation.unread', ...plain, ...where, unread: 1, subject, message });
     assert.deepEqual([more, others], [[], []]);
     assert.equal(typeof id, 'string');
     assert.ok(time >= began + 500, `after ${time - began} ms`);
