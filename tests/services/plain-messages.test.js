@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { levelReached } from '../support/admin.js';
 import { callPlain } from '../support/server-api.js';
+import { proofHeaders } from '../support/signing.js';
 import { until } from '../support/wait.js';
 import { Site, group, room } from './support/apps.js';
 import { to } from './support/wire.js';
@@ -166,6 +167,25 @@ withLesson('a damaged picture is sent as a file', async (app) => {
   const { type, content } = await send(app, { file: id });
 
   assert.deepEqual([type, content], ['RC:FileMsg', { name: 'Cut.PNG', size: 60, type: 'png', fileUrl: url }]);
+});
+
+site.test('an upload whose bytes differ from its proof stores nothing', {}, async (app) => {
+  const { url } = await upload(app, 'good.txt', 'good');
+  const request = { route: '/api/files/upload', query: 'from=tom', body: 'good' };
+  const headers = proofHeaders(app, request);
+
+  const response = await fetch(`${app.node.url}${request.route}?${request.query}`, {
+    method: 'POST',
+    headers,
+    body: 'evil',
+  });
+
+  assert.equal(response.status, 401);
+  const { files } = await app.call('file/query', { userId: 'tom' });
+  assert.deepEqual(
+    files.map((file) => file.url),
+    [url],
+  );
 });
 
 withLesson('a key sends one message: at once, at another node, and after an edit', async (app) => {
