@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { NodeProcess, binary } from '../../tests/support/node-process.js';
 import { commandsReference } from './reference/commands.js';
 import { metricsReference } from './reference/metrics.js';
-import { serverApiReference } from './reference/server-api.js';
+import { serverApiReferences } from './reference/server-api.js';
 import { keysByPage, withSettings } from './reference/settings.js';
 import { textsReference } from './reference/texts.js';
 
@@ -52,14 +52,16 @@ function withRest(page, markdown) {
 }
 
 const { docs, metrics } = await askNode();
+const calls = serverApiReferences(docs);
 const keys = keysByPage(binary);
 
 /** @type {Record<string, (old: string) => string>} */
 const updates = {
+  'docs/api-reference.md': (old) => withRest(old, calls.plain),
   'docs/commands.md': (old) => withRest(old, commandsReference(binary)),
   'docs/configuration.md': (old) => withSettings(old, keys.decisions),
   'docs/metrics.md': (old) => withRest(old, metricsReference(metrics)),
-  'docs/server-api-reference.md': (old) => withRest(old, serverApiReference(docs)),
+  'docs/server-api-reference.md': (old) => withRest(old, calls.rongCloud),
   'docs/texts-reference.md': (old) => withRest(old, textsReference()),
   'docs/tuning.md': (old) => withSettings(old, keys.tuning),
 };

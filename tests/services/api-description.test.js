@@ -8,6 +8,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { binary } from '../support/node-process.js';
 import { RealNode } from '../support/real-node.js';
+import { callPlain } from '../support/server-api.js';
 import { Backend, SETTINGS } from './support/backend.js';
 import { apiUpload, assertContent } from './support/files.js';
 
@@ -64,6 +65,21 @@ test('errors have the response of their HTTP status, which lists their code', as
   }
 });
 
+test('a plain call has a strict request, the proof, and its own errors', async () => {
+  const { requestBody, responses, security } = description.paths['/api/users/put'].post;
+  assert.deepEqual(Object.keys(security[0]), ['App-Key', 'Hongyan-Proof']);
+
+  const isValid = ajv.compile(requestBody.content['application/json'].schema);
+  assert.equal(isValid({ id: 'cy', name: null }), true);
+  assert.equal(isValid({ id: 'cy', nickname: 'Cy' }), false);
+
+  const schemaOf = (status) => resolve(responses[status]).content['application/json'].schema;
+  assert.equal(problems(schemaOf(200), await callPlain(node, 'users/put', { id: 'cy' })), '');
+  const { status, error, message } = await callPlain(node, 'users/put', {}).catch((failure) => failure);
+  assert.equal(problems(schemaOf(status), { error, message }), '');
+  assert.match(resolve(responses[status]).description, /`invalid`/);
+});
+
 test('an object with free keys is a map, whatever keys its example has', async () => {
   await backend.register(['ann', 'bo']);
   const { messageUID: msgUID } = await backend.send('ann', 'bo', 'An order');
@@ -84,6 +100,7 @@ test('an object with free keys is a map, whatever keys its example has', async (
 
 test('a call that takes `pageToken` declares where the next one is', () => {
   const paged = Object.keys(description.paths)
+    .filter((url) => url.endsWith('.json'))
     .map((url) => url.slice(1, -'.json'.length))
     .filter((path) => operation(path).requestBody?.content['application/json']?.schema.properties.pageToken);
   assert.ok(paged.includes('user/unread/query'));

@@ -1,4 +1,4 @@
-/** The reference of the server API: a node's page `/docs` as Markdown. It fails for markup that it does not know. */
+/** The references of the server API: a node's page `/docs` as Markdown. It fails for markup that it does not know. */
 
 import { attribute, descendants, mainOf, textOf } from '../html.js';
 import { code, codeBlock, escape, linkTo, table } from './markdown.js';
@@ -27,6 +27,9 @@ function tableOf(element) {
   return cells.length > 0 ? [table(titles, cells)] : [];
 }
 
+/** Such as `users/put` or `user/getToken`. @param {Element} section */
+const callName = (section) => attribute(section, 'id').replace(/^api\//, '');
+
 /** @param {Element} element @returns {string[]} paragraphs */
 function blocks(element) {
   switch (element.nodeName) {
@@ -35,7 +38,7 @@ function blocks(element) {
     case 'h2':
       return [`## ${textOf(element)}`];
     case 'h3':
-      return [`### ${code(attribute(element.parentNode, 'id'))}`, code(textOf(element))];
+      return [`### ${code(callName(element.parentNode))}`, code(textOf(element))];
     case 'p':
       return [inline(element)];
     case 'pre':
@@ -49,13 +52,13 @@ function blocks(element) {
   }
 }
 
-/** A table that links to all calls, by subject. @param {Element} main */
-function overview(main) {
+/** A table that links to all calls, by subject. @param {Element[]} elements */
+function overview(elements) {
   /** @type {{ subject: string, calls: string[] }[]} */
   const subjects = [];
-  for (const element of main.childNodes) {
+  for (const element of elements) {
     if (element.nodeName === 'h2') subjects.push({ subject: textOf(element), calls: [] });
-    if (element.nodeName === 'section') subjects.at(-1).calls.push(attribute(element, 'id'));
+    if (element.nodeName === 'section') subjects.at(-1).calls.push(callName(element));
   }
 
   const rows = subjects
@@ -64,11 +67,17 @@ function overview(main) {
   return table(['subject', 'calls'], rows);
 }
 
-/** @param {string} html */
-export function serverApiReference(html) {
-  const main = mainOf(html);
-  const paragraphs = main.childNodes.flatMap(blocks);
+/** @param {Element[]} elements the part of the page for one dialect */
+function markdownOf(elements) {
+  const paragraphs = elements.flatMap(blocks);
 
   const firstSection = paragraphs.findIndex((paragraph) => paragraph.startsWith('## '));
-  return paragraphs.toSpliced(firstSection, 0, '## All calls', overview(main)).join('\n\n');
+  return paragraphs.toSpliced(firstSection, 0, '## All calls', overview(elements)).join('\n\n');
+}
+
+/** Each dialect has a part of the page, which begins with `<h1>`. @param {string} html */
+export function serverApiReferences(html) {
+  const elements = mainOf(html).childNodes;
+  const second = elements.findLastIndex((element) => element.nodeName === 'h1');
+  return { plain: markdownOf(elements.slice(0, second)), rongCloud: markdownOf(elements.slice(second)) };
 }

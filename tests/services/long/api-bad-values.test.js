@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { binary } from '../../support/node-process.js';
 import { RealNode } from '../../support/real-node.js';
+import { callPlain } from '../../support/server-api.js';
 import { Backend, SETTINGS } from '../support/backend.js';
 
 const node = new RealNode(binary, SETTINGS);
@@ -74,6 +75,8 @@ test('each bad value gets a 4xx that names its parameter', async () => {
   const failures = [];
   let count = 0;
   for (const [url, { post }] of Object.entries(paths)) {
+    // Plain calls have their own test.
+    if (url.startsWith('/api/')) continue;
     const path = url.slice(1, -'.json'.length);
     // Its body is the file.
     if (path === 'file/upload') continue;
@@ -107,7 +110,29 @@ test('each bad value gets a 4xx that names its parameter', async () => {
   assert.ok(count > 2_000, `${count}`);
 });
 
-test('so do those of an upload, which are in the query', async () => {
+/** A value of each JSON type. */
+const BY_TYPE = { string: 'a', number: 1.5, boolean: true, array: ['a'], object: { a: 'a' } };
+
+test('a plain call refuses each field of a wrong type, and names it', async () => {
+  const { paths } = await (await fetch(`${node.url}/docs/openapi.json`)).json();
+  let count = 0;
+  for (const [url, { post }] of Object.entries(paths)) {
+    const schema = post.requestBody?.content['application/json']?.schema;
+    if (!url.startsWith('/api/') || !schema) continue;
+
+    for (const [name, field] of Object.entries(schema.properties)) {
+      const { type } = field.anyOf?.[0] ?? field;
+      for (const [, value] of Object.entries(BY_TYPE).filter(([other]) => other !== type)) {
+        const refusal = { status: 400, error: 'invalid', message: new RegExp(`^${name} must be`) };
+        await assert.rejects(callPlain(node, url.slice('/api/'.length), { [name]: value }), refusal, url);
+        count += 1;
+      }
+    }
+  }
+  assert.ok(count > 50, `${count}`);
+});
+
+test('so does an upload for the parameters in its query', async () => {
   for (const query of [
     `name=${'x'.repeat(256)}`,
     `userId=${'x'.repeat(65)}`,
