@@ -58,7 +58,11 @@ final class Request
         ];
 
         // PHP reports a failure as a warning, which frameworks turn into exceptions of their own.
-        set_error_handler(function (int $level, string $warning): never {
+        set_error_handler(function (int $level, string $warning): bool {
+            // A node that refuses an upload answers at once, and closes the connection.
+            if (str_contains($warning, 'Send of ')) {
+                return true;
+            }
             throw $this->noAnswer('no answer: ' . preg_replace('/^\w+\(.*?\): /', '', $warning));
         }, E_WARNING | E_NOTICE);
         try {

@@ -4,9 +4,10 @@ import json
 import secrets
 import time
 from collections.abc import Mapping
-from contextlib import closing
+from contextlib import closing, suppress
 from dataclasses import dataclass
 from http.client import HTTPConnection, HTTPException, HTTPSConnection
+from ssl import SSLEOFError
 from typing import Any
 from urllib.parse import urlencode, urlsplit
 
@@ -58,7 +59,10 @@ def post(app: App, request: Request) -> tuple[int, dict[str, Any] | None]:
 
     try:
         with closing(connect(url.netloc, timeout=app.timeout)) as connection:
-            connection.request("POST", target, request.body, headers)
+            connection.connect()
+            # A node that refuses an upload answers at once, and closes the connection.
+            with suppress(BrokenPipeError, ConnectionResetError, SSLEOFError):
+                connection.request("POST", target, request.body, headers)
             response = connection.getresponse()
             return response.status, parse_object(response.read())
     except (OSError, HTTPException) as error:
