@@ -1,11 +1,16 @@
 /**
- * Server CPU per message in an app with sensitive words, relative to an app without. Linux only.
+ * Server CPU per message in an app with sensitive words or masks, relative to an app without. Linux only.
  *
  *     TEST_HONGYAN=target/release/hongyan node scripts/bench/words.js [--words 50000] [--seconds 1.2] [--rounds 5]
+ *     TEST_HONGYAN=target/release/hongyan node scripts/bench/words.js --masks phone,email,link
  *
  * Four words in five are Chinese. Texts have 200 bytes and the same characters as the words, but contain none of them.
+ *
+ * With `--masks`, the app has no words. The texts are then ordinary sentences, and the labelled texts of the tests.
  */
 
+import { execFileSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { callMany, cpuTime, openSession, report, sendFrame, startNode } from './support/api-load.js';
 
@@ -13,7 +18,7 @@ const PAIRS = 16;
 const WINDOW = 16;
 /** The apps take this many turns in a round, so that both pay for the background work of the store. */
 const SLICES = 12;
-const options = { words: '50000', seconds: '1.2', rounds: '5' };
+const options = { words: '50000', seconds: '1.2', rounds: '5', masks: '' };
 const { values } = parseArgs({
   options: Object.fromEntries(
     Object.entries(options).map(([name, value]) => [name, { type: 'string', default: value }]),
@@ -29,7 +34,8 @@ const chinese = (/** @type {number} */ length) => letters(length, 0x4e00, 3000);
 const latin = (/** @type {number} */ length) => letters(length, 0x61, 26);
 
 const words = new Set();
-while (words.size < Number(values.words)) words.add(random(5) ? chinese(2 + random(4)) : latin(4 + random(7)));
+const wordCount = values.masks ? 0 : Number(values.words);
+while (words.size < wordCount) words.add(random(5) ? chinese(2 + random(4)) : latin(4 + random(7)));
 
 /** @param {() => string} create @returns {string[]} texts without a word */
 function texts(create) {
@@ -38,6 +44,25 @@ function texts(create) {
   return Array.from({ length: 3000 }, create).filter((text) => !has(text.replaceAll('，', '')));
 }
 
+const SENTENCES = [
+  'Hi! Is the bike still available?',
+  'Thanks, that works for me. See you tomorrow at 4:30 then.',
+  'Would you take 120 if I pick it up on Saturday? I can be there around ten, but I have to check with my brother first.',
+  'ok 👍',
+  'Hallo, ist der Schrank noch da? Ich könnte ihn morgen abholen.',
+  'Danke für die Stunde! Die Aufgaben auf Seite 42 schicke ich dir bis Freitag.',
+  '你好，请问还在吗？',
+  '好的，明天下午3点见。到了我在楼下等你，记得带上发票和充电器。',
+];
+
+/** The texts of the masks' tests, without their labels. @param {string} name */
+function labelled(name) {
+  const file = new URL(`../../crates/features/words/src/masks/${name}.txt`, import.meta.url);
+  const lines = readFileSync(file, 'utf8').split('\n');
+  return lines.filter((line) => line && !line.startsWith('# ')).map((line) => line.replaceAll(/[⟦⟧]/gu, ''));
+}
+
+const forMasks = { Ordinary: SENTENCES, 'Other numbers': labelled('unmasked'), Masked: labelled('masked') };
 const languages = {
   Chinese: texts(() => Array.from({ length: 6 }, () => chinese(10)).join('，')),
   Latin: texts(() =>
@@ -83,6 +108,10 @@ try {
   console.log(
     `${words.size} words added in ${((performance.now() - start) / 1000).toFixed(1)} s\nminimum / median / maximum`,
   );
+  if (values.masks) {
+    const command = [...node.listenFlags, '--data', node.data, 'app', 'set', 'a', `masks=${values.masks}`];
+    execFileSync(node.binary, command, { env: node.environment });
+  }
   const senders = { a: [], b: [] };
   for (const [app, ofApp] of Object.entries(senders)) {
     for (let pair = 0; pair < PAIRS; pair++) {
@@ -92,7 +121,7 @@ try {
   }
   // Meanwhile, the node merges its indexes of the words.
   for (let slice = 0; slice < 2 * SLICES; slice++) await measure(senders.b, languages.Latin);
-  for (const [language, samples] of Object.entries(languages)) {
+  for (const [language, samples] of Object.entries(values.masks ? forMasks : languages)) {
     const rounds = [];
     for (let round = 0; round < Number(values.rounds); round++) {
       const [cpu, sent] = [
@@ -109,12 +138,12 @@ try {
       rounds.push({ a: cpu.a / sent.a, b: cpu.b / sent.b });
     }
     report(
-      `${language}: server CPU per message without words, µs`,
+      `${language}: server CPU per message without a filter, µs`,
       rounds.map(({ b }) => b),
       1,
     );
     report(
-      `${language}: with words, relative to without`,
+      `${language}: with the filter, relative to without`,
       rounds.map(({ a, b }) => a / b),
     );
   }

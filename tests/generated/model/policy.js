@@ -1,6 +1,7 @@
 /** The policy of the app. It stays the same during a seed. */
 
 import { NO, truth } from './logic.js';
+import { WORDS } from './markers.js';
 import { rule } from './rules.js';
 
 /** The rules that `rules.allow` lifts. */
@@ -35,6 +36,8 @@ export class Policy {
   constructor(name, random) {
     this.name = name;
     this.isPublic = name !== 'trusted';
+    /** Whether a mask hides the replaced word, even while that is no sensitive word. */
+    this.hasMask = name === 'loosened';
     this.#rules = [...SWITCHES, 'recall_time'].filter(() => random.chance(POLICIES[name]));
   }
 
@@ -55,6 +58,7 @@ export class Policy {
     return {
       ...features,
       policy: 'public',
+      ...(this.hasMask && { masks: [`/${WORDS.replaced}/`] }),
       'rules.allow': SWITCHES.filter((name) => !this.has(name)),
       'rules.recall_time': this.has('recall_time') ? 0 : 'unlimited',
       ...Object.fromEntries(LIMITS.map((name) => [`rules.${name}`, 'unlimited'])),

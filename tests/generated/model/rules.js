@@ -161,7 +161,8 @@ export function wordRules(model, node, text) {
 
 /** Whether the word of a text has to be replaced. A key keeps its word, because it would otherwise be another key. */
 export function isCensored(model, node, text) {
-  return !text.isKey && text.word === WORDS.replaced && model.fact('word', WORDS.replaced).at(node) === YES;
+  const isReplaced = model.policy.hasMask || model.fact('word', WORDS.replaced).at(node) === YES;
+  return !text.isKey && text.word === WORDS.replaced && isReplaced;
 }
 
 /** The rule that applies most certainly. */
