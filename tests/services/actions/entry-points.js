@@ -22,10 +22,11 @@ const READS = {
     user/{blockPushPeriod,conversation/tag,remarks,tags}/get user/{chat/fb/querylist,checkOnline,export,info,query}
     v3/message/{chatroom,group,private}/query chatroom/{ban/check,get,query,user/exist,users/exist}
     chatroom/{ban,entry,keepalive,message/priority,user,user/ban,user/ban/whitelist,user/whitelist,whitelist}/query
-    chatroom/user/{block,gag}/list api/users/unread`,
+    chatroom/user/{block,gag}/list api/users/unread
+    api/conversations/{get,list} api/{messages/list,usage/get}`,
   console: `{api,audit,events,groups,logins,users,words}.list {apps,groups,users}.show apps.secrets history overview
     messages.{content,find,why} reports.{context,file,list,people} rooms.{list,messages,show} session
-    users.{export,friends,penalties}`,
+    users.{export,friends,penalties} usage.get`,
   command: `{app,console,group,user,webhooks}+list {app,group,user}+show audit check completions health status
     user+export why`,
 };
@@ -50,7 +51,7 @@ const OTHER_SUBJECTS = {
     chatroom/{ban,user/ban/whitelist}/{add,rollback} chatroom/whitelist/{add,delete}
     chatroom/{keepalive,message/priority,user/ban,user/whitelist}/{add,remove} message/chatroom/broadcast
     chatroom/message/{resume,stop}Distribution file/{delete,upload} push/{custom,user} user/{tag,tag/batch}/set
-    {sensitiveword,sensitiveword/batch,wordfilter}/{add,delete} api/rooms/{put,remove}`,
+    {sensitiveword,sensitiveword/batch,wordfilter}/{add,delete} api/rooms/{put,remove} api/files/upload`,
   console: `apps.{create,rotate,set} events.{discard,retry} logins.{link,revoke} {push,webhooks}.test sign-out
     rooms.{close,remove-attribute,set} words.{add,remove}`,
   command: `app+{create,disable,enable,rotate,set,share,unshare,update} backup bench certs+{init,issue} console+revoke
