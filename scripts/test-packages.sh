@@ -174,7 +174,7 @@ npm_install() {
 
 install_program_with_npm() {
     build_packages
-    [ -e "$work/site/node_modules/.bin/hongyan" ] || npm_install --save-dev "$work"/packages/*.tgz
+    [ -e "$work/site/node_modules/.bin/hongyan" ] || npm_install --cache "$work/npx" --save-dev "$work"/packages/*.tgz
 }
 
 test_node() {
