@@ -20,14 +20,8 @@ async function answer(event) {
   const text = messageText(event);
   if (channelType !== 'PERSON' || toUserId !== 'bot' || fromUserId === 'bot' || !text) return;
 
-  await hongyan.call('message/private/publish', {
-    fromUserId: 'bot',
-    toUserId: fromUserId,
-    objectName: 'RC:TxtMsg',
-    content: { content: `You said: ${text}` },
-    // An event can arrive twice. With the same msgRandom, the answer is sent once.
-    msgRandom: msgUID,
-  });
+  // An event can arrive twice. With the same key, the answer is sent once.
+  await hongyan.messages.send({ from: 'bot', to: fromUserId, text: `You said: ${text}`, key: msgUID });
 }
 
 createServer(async (request, response) => {

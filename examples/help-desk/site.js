@@ -1,8 +1,7 @@
 /** A pretend shop with help articles, and a page for its agents. Its chat is in `chat/`. */
 
 import { listen, pretendSite } from '../shared/pretend-site.js';
-import { startAssistant } from './chat/assistant.js';
-import { chatToken, createGroup } from './chat/groups.js';
+import { chatToken, openConversation, startAssistant } from './chat/backend.js';
 import { model } from './model.js';
 import { AGENTS } from './staff.js';
 import { TEXTS } from './texts.js';
@@ -27,9 +26,7 @@ site.post('/chat/token', ({ user }, response) => response.type('text').send(chat
 
 // The ticket comes from the session, so nobody can enter that of another visitor.
 site.post('/tickets', only('visitor'), async ({ user, texts }, response) => {
-  const ticket = new Ticket(user, texts);
-  ticket.save();
-  await createGroup(ticket);
+  await openConversation(new Ticket(user, texts).save());
   response.end();
 });
 

@@ -7,7 +7,7 @@
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { setStaff } from './chat/groups.js';
+import { setStaff } from './chat/backend.js';
 import { model } from './model.js';
 import { AGENTS, ASSISTANT } from './staff.js';
 import { buildTurns, suitsModel } from './turns.js';
@@ -16,10 +16,22 @@ import { buildTurns, suitsModel } from './turns.js';
 
 const QUEUE = Symbol('queue');
 const RETRY_MS = 5_000;
+const MAX_TITLE_CHARACTERS = 100;
 const ASKS_FOR_AGENT = /\b(agent|human|a (real )?person)\b|人工(?!智能)/i;
 
 /** @param {TicketMessage} question */
 const needsAgent = (question) => !suitsModel(question) || ASKS_FOR_AGENT.test(question.text);
+
+/** The beginning of a text, in one line. @param {string} text */
+function titleOf(text) {
+  const characters = [
+    ...text
+      .toWellFormed()
+      .replace(/[\s\p{Cc}\p{Cf}]+/gu, ' ')
+      .trim(),
+  ];
+  return characters.slice(0, MAX_TITLE_CHARACTERS).join('') + (characters.length > MAX_TITLE_CHARACTERS ? '…' : '');
+}
 
 /** Stands in for a table of your database. @type {Map<string, Ticket>} */
 export const tickets = new Map();
@@ -30,6 +42,8 @@ export class Ticket {
   #lastStep = Promise.resolve();
   /** The visitor's messages that wait for the next step. @type {TicketMessage[]} */
   #questions = [];
+  /** What the visitor wants to know, or '' before the first question. */
+  #topic = '';
 
   /**
    * @param {{id: string, name: string}} visitor
@@ -37,14 +51,20 @@ export class Ticket {
    */
   constructor(visitor, texts) {
     this.id = `ticket-${visitor.id}`;
-    this.title = `${texts.ticket} ${visitor.id.slice(-4)}`;
+    this.number = `${texts.ticket} ${visitor.id.slice(-4)}`;
     this.visitor = visitor;
     this.texts = texts;
   }
 
-  /** Stores the ticket, unless the visitor has one. */
+  /** The queue of the agents shows the title. */
+  get subject() {
+    return this.#topic ? { title: this.#topic, text: this.number } : { title: this.number, text: null };
+  }
+
+  /** Stores the ticket, unless the visitor has one. Returns the stored one. */
   save() {
     if (!tickets.has(this.id)) tickets.set(this.id, this);
+    return tickets.get(this.id);
   }
 
   /**
@@ -62,6 +82,7 @@ export class Ticket {
       // One answer covers all messages that have arrived meanwhile.
       const questions = this.#questions.splice(0);
       if (this.#holder !== ASSISTANT || questions.length === 0) return;
+      for (const { text } of questions) this.#noteTopic(text);
       if (!model || questions.some(needsAgent)) return this.#handOver();
 
       try {
@@ -90,6 +111,12 @@ export class Ticket {
     });
   }
 
+  /** "An agent, please" does not replace the question before it. @param {string} text */
+  #noteTopic(text) {
+    if (this.#topic && ASKS_FOR_AGENT.test(text)) return;
+    this.#topic = titleOf(text) || this.#topic;
+  }
+
   /** Nobody else would repeat this step, so it goes on until the chat works again. */
   async #handOver() {
     for (;;) {
@@ -108,10 +135,9 @@ export class Ticket {
    * @param {string} notice
    */
   async #moveTo(holder, notice) {
-    const staff = holder === QUEUE ? AGENTS : [holder];
-    const ids = staff.map(({ id }) => id);
-    await setStaff(this.id, ids, notice);
+    await setStaff(this, holder === QUEUE ? AGENTS : [holder], notice);
     this.#holder = holder;
+    if (holder === ASSISTANT) this.#topic = '';
   }
 
   /** @template T @param {() => Promise<T>} step */

@@ -3,7 +3,7 @@
 
 require __DIR__ . '/site.php';
 require __DIR__ . '/mail.php';
-require __DIR__ . '/chat/conversations.php';
+require __DIR__ . '/chat/backend.php';
 
 switch ($_SERVER['REQUEST_METHOD'] . ' ' . parse_url($_SERVER['REQUEST_URI'], PHP_URL_PATH)) {
     case 'GET /':
@@ -27,18 +27,20 @@ switch ($_SERVER['REQUEST_METHOD'] . ' ' . parse_url($_SERVER['REQUEST_URI'], PH
         break;
 
     case 'POST /chat/token':
-        send('text/plain', chat_token(current_user() ?? refuse(401)));
+        $user = current_user() ?? refuse(401);
+        require __DIR__ . '/chat/token.php';
         break;
     case 'POST /chat/prepare':
         // The session names the buyer, and the listing its seller. So nobody can enter the conversation of others.
         $buyer = current_user() ?? refuse(401);
         $listing = requested_listing();
+        $seller = $listing['seller'];
         can_buy($buyer, $listing) or refuse(403);
-        prepare_chat($listing, $buyer);
+        require __DIR__ . '/chat/prepare.php';
         break;
     case 'POST /chat/unread':
         try {
-            mail_unread(file_get_contents('php://input'), getallheaders());
+            require __DIR__ . '/chat/unread.php';
         } catch (Hongyan\WebhookError) {
             refuse(401);
         }

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { existsSync } from 'node:fs';
+import { existsSync, globSync } from 'node:fs';
 import { mkdtemp, readFile, readdir, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
@@ -41,7 +41,11 @@ for (const page of ['docs/tutorial.md', 'docs/zh-CN/tutorial.md']) {
 
   test(`${page}: the commands get a token, and create pages that send messages and show only texts`, async (t) => {
     await writeFile(join(folder, 'backend.mjs'), code(blocks(tutorial).find((text) => text.startsWith('```js'))));
-    const commands = blocks(tutorial).filter((text) => text.startsWith('```sh')).map(code).join('\n');
+    // The first examples of these two pages continue the tutorial.
+    const isShell = (/** @type {string} */ block) => block.startsWith('```sh');
+    const vendorPages = await Promise.all([read('docs/server-api.md'), read('docs/rongimlib.md')]);
+    const continued = vendorPages.map((text) => blocks(text).find(isShell));
+    const commands = [...blocks(tutorial).filter(isShell), ...continued].map(code).join('\n');
     const env = { PATH, HONGYAN_APPS: `${server.key}:${server.secret}` };
     const { stdout } = await run('bash', ['-ec', commands], { cwd: folder, env, timeout: DEADLINE });
     assert.match(stdout, /^\{"code":200,.*"total":\d+.*\}\n$/);
@@ -106,6 +110,30 @@ test('both READMEs lead to a table of contents with all pages of the manual, and
   }
   const contents = await read('docs/SUMMARY.md');
   assert.deepEqual(pages.filter((name) => !contents.includes(`](${name})`)), ['SUMMARY.md']);
+});
+
+test("the guides for new sites and the examples name a call of RongCloud only in a link to its page", async () => {
+  const calls = new Set((await read('docs/server-api-reference.md')).match(/(?<=^### `)\w+\/[\w/]+/gm));
+  /** @param {string} text */
+  function vendorCalls(text) {
+    const unlinked = text.replace(/\[[^\]]*\]\([./]*server-api[^)]*\)/g, '');
+    const words = unlinked.match(/\w+(\/\w+)+|(\.|->)call\(/g) ?? [];
+    return words.filter((word) => calls.has(word) || word.endsWith('call('));
+  }
+  assert.deepEqual(vendorCalls("hongyan.call('group/join') [`group/quit`](server-api.md)"), ['.call(', 'group/join']);
+
+  const contents = await read('docs/SUMMARY.md');
+  const chapters = contents.split(/^# /m).filter((chapter) => /^(Start|Build)\n/.test(chapter));
+  // Only RongCloud's calls manage contacts and hosted groups.
+  const guides = chapters.join('').match(/(?<=\]\()(?!contacts)[^)]+/g).map((name) => `docs/${name}`);
+  const chinese = guides.map((file) => file.replace('docs/', 'docs/zh-CN/')).filter((file) => contents.includes(`(${file.slice(5)})`));
+  const examples = globSync('examples/**/*.{js,mjs,ejs,php,ts,tsx,vue}', { cwd: new URL('../..', import.meta.url), exclude: ['**/node_modules', '**/dist'] });
+
+  const found = [];
+  for (const file of [...guides, ...chinese, ...examples]) {
+    found.push(...vendorCalls(await read(file)).map((call) => `${file}: ${call}`));
+  }
+  assert.deepEqual(found, []);
 });
 
 /** The anchors that GitHub gives to the headings of a page. @param {string} text */

@@ -23,6 +23,7 @@ import { Additions } from './additions.js';
 import { ADDRESS_NAMES, addressOf, keyFrom } from './address.js';
 import { isOn, isPhone, themeOf, watchSurroundings } from './attributes.js';
 import { ChatLoader } from './chat-loader.js';
+import { followLogoutForm } from './logout-form.js';
 import { noticeFor } from './notice.js';
 import { recall, remember } from './remember.js';
 import { Runs } from './runs.js';
@@ -448,6 +449,7 @@ export class HongyanChat extends Additions {
     this.#runs.visibility.followDocument(signal);
     this.#runs.deviceUser.followOthers(signal);
     followAccent(this.#shell.box, signal);
+    followLogoutForm(this, signal);
     const pageShown = (/** @type {PageTransitionEvent} */ { persisted }) => {
       if (persisted) this.#recall();
     };

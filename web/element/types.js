@@ -26,7 +26,7 @@
  *   url?: string, token?: string, floating?: boolean, remember?: boolean, greeting?: string, 'join-url'?: string,
  *   layout?: 'default' | 'compact', lang?: string, theme?: 'light' | 'dark' | 'auto', disable?: string, label?: string,
  *   look?: string, 'room-title'?: string, 'chat-title'?: string, 'chat-picture'?: string,
- *   count?: 'default' | 'all',
+ *   count?: 'default' | 'all', 'logout-form'?: string,
  * }} Attributes
  */
 

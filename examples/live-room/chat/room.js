@@ -9,7 +9,7 @@ const hongyan = new Backend();
 
 /** Creates the room, in which each member can write every five seconds. Moderators can change that. */
 export function openRoom() {
-  return hongyan.call('chatroom/settings/set', { chatroomId: 'show', slowMode: 5 });
+  return hongyan.rooms.put('show', { slowMode: 5 });
 }
 
 /** The role alone decides what the token allows. @param {import('../../shared/pretend-site.js').User} user */

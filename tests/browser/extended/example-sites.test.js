@@ -147,9 +147,9 @@ describe('the marketplace', { skip: needs('php') }, () => {
   });
 
   it('only a signed and recent event causes a mail, and a repeated one no second mail', async () => {
-    async function deliver(id, content, { secret = site.node.secret, age = 0 } = {}) {
-      const message = { fromUserId: 'ann', objectName: 'RC:TxtMsg', content: JSON.stringify({ content }) };
-      const body = JSON.stringify([{ id, userId: 'cy', subject: { title: 'Camera' }, message }]);
+    async function deliver(id, words, { secret = site.node.secret, age = 0 } = {}) {
+      const message = { from: 'ann', text: words };
+      const body = JSON.stringify([{ id, user: 'cy', subject: { title: 'Camera' }, message }]);
       const time = Math.floor(Date.now() / 1000) - age;
       const signature = createHmac('sha256', secret).update(`${id}.${time}.${body}`).digest('base64');
       const headers = { 'webhook-id': id, 'webhook-timestamp': time, 'webhook-signature': `v1,old v1,${signature}` };
@@ -160,7 +160,7 @@ describe('the marketplace', { skip: needs('php') }, () => {
     assert.equal(await deliver('2', 'Too old', { age: 600 }), 401);
     assert.equal(await deliver('3', 'First'), 200);
     assert.equal(await deliver('3', 'Repeated'), 200);
-    assert.equal(await deliver('4', { not: 'a text' }), 200);
+    assert.equal(await deliver('4', ''), 200);
 
     const page = await (await site.session('cy')).get('/mail');
     const texts = [...page.text.matchAll(/<pre>(.*)<\/pre>/g)].map(([, words]) => words);
@@ -242,7 +242,8 @@ describe('the help desk', () => {
     await visitor.say('An agent, please');
     await hasMembers(site, ticket, ['ann', 'bo', 'visitor']);
 
-    await ann.page.locator('.chat-item', { hasText: 'Ticket' }).click();
+    // The queue shows the question, although the request for an agent and the notice are newer.
+    await ann.page.locator('.chat-item', { hasText: 'When does it arrive?' }).click();
     await ann.message('When does it arrive?').waitFor();
     await choose(ann, 'Take this ticket');
     await hasMembers(site, ticket, ['ann', 'visitor']);
@@ -311,6 +312,16 @@ describe('the help desk', () => {
     const texts = ['You can return any item, unless', 'An agent will answer you here soon.'];
     assert.deepEqual((await lastTexts(visitor, ticket, 2)).sort(), texts.sort());
     assert.match(site.log, /limit of 2000 tokens \(MODEL_MAX_TOKENS\)/);
+  });
+
+  it('a question of any form becomes the title in the queue, and stays it', async (t) => {
+    const { session, ticket } = await ask(t, site, `Can a human\n\thelp? ${'😀'.repeat(200)}`);
+    await hasMembers(site, ticket, ['ann', 'bo', 'visitor']);
+    assert.equal(await statusOf(session, '/tickets'), 200);
+
+    const agent = await connect(t, site, await site.session('bo'));
+    const titles = (await agent.groups()).map(({ subject }) => subject?.title);
+    assert.ok(titles.includes(`Can a human help? ${'😀'.repeat(82)}…`), titles.join('\n'));
   });
 
   it('without a model, the agents get each ticket', async (t) => {

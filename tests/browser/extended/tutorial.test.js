@@ -13,7 +13,7 @@ import { publish, useChatPage } from '../support/chat-page.js';
 import { it } from '../support/it.js';
 import { Person } from '../support/person.js';
 
-const SYSTEM = 6;
+const GROUP = 3;
 
 const root = join(import.meta.dirname, '../../..');
 const read = (file) => readFileSync(join(root, file), 'utf8');
@@ -49,11 +49,19 @@ for (const { language, program, flags } of BACK_ENDS) {
       await ann.connect(run(makeToken).trim());
       assert.equal(ann.user, 'ann');
 
-      const orders = async () => (await ann.history(SYSTEM, 'shop')).messages.map(({ content }) => content.content);
-      const before = await orders();
-      run(makeToken + call);
-      await until(async () => (await orders()).length > before.length, 'the message is stored');
-      assert.deepEqual(await orders(), [...before, 'Your order is on its way']);
+      const bo = client({ url: Person.server.origin });
+      t.after(() => bo.disconnect());
+      await bo.connect(await Person.server.token('bo'));
+
+      // Each language has its own conversation. The sender sees the message too.
+      run(makeToken + call.replaceAll('order-7', language));
+      for (const member of [ann, bo]) {
+        const { messages } = await member.history(GROUP, language);
+        assert.deepEqual(
+          messages.map(({ from, content }) => [from, content.content]),
+          [['bo', 'Your order is on its way']],
+        );
+      }
     });
   });
 }

@@ -1,0 +1,43 @@
+/** The back end of the chat. A ticket is a conversation of the visitor and those who answer. */
+
+import { Hongyan } from '../../../sdk/js/hongyan.js'; // in your project: 'hongyan'
+import { Backend, messageText } from '../../../sdk/js/server/index.js'; // in your project: 'hongyan/server'
+import { ASSISTANT, STAFF } from '../staff.js';
+
+const hongyan = new Backend();
+const { users, conversations, messages } = hongyan;
+
+for (const { id, name } of STAFF) await users.put(id, { name }); // visitors see a name before the first answer
+
+/** A token writes only in the conversations to which the site has added its user. */
+export const chatToken = ({ id, name, role }) =>
+  hongyan.token(id, { name, scope: { groups: true, guest: role === 'visitor', bot: role === 'assistant' } });
+
+/** A repeated call does not bring back the assistant once it has handed over. */
+export const openConversation = ({ id, subject, visitor }) =>
+  conversations.put(id, { ...subject, members: { [visitor.id]: 'write', [ASSISTANT.id]: 'write' } });
+
+/** Adds this staff, and removes the rest. Both get the notice. */
+export async function setStaff({ id, subject }, staff, notice) {
+  const rest = STAFF.filter((one) => !staff.some((chosen) => chosen.id === one.id));
+  await conversations.update(id, { ...subject, members: new Map(staff.map((one) => [one.id, 'write'])) });
+  await messages.send({ conversation: id, from: ASSISTANT.id, text: notice });
+  await conversations.update(id, { members: new Map(rest.map((one) => [one.id, null])) });
+}
+
+/** The assistant is a client like any other. It gets the messages of a ticket while it is a member. */
+export function startAssistant(tickets) {
+  const client = new Hongyan({ url: hongyan.url, getToken: () => chatToken(ASSISTANT) });
+
+  client.addEventListener('message', ({ detail: message }) => {
+    const { kind, target } = message;
+    const ticket = tickets.get(target);
+    if (message.from !== ticket?.visitor.id || message.stored === false) return;
+
+    const recentTexts = async () => (await messages.list({ conversation: target, limit: 20 })).messages.toReversed();
+    const stream = (pieces) => client.stream({ kind, target }).writeAll(pieces);
+    client.read(kind, target).catch(console.error);
+    ticket.answer({ ...message, text: messageText(message) }, { recentTexts, stream });
+  });
+  return client.connect(chatToken(ASSISTANT));
+}
