@@ -77,7 +77,8 @@ pub struct Member {
     pub id: Arc<str>,
     /// The name of the user.
     pub name: Arc<str>,
-    /// `member`, `manager` or `owner`. Only hosted groups have roles.
+    /// `read`, `write` or `moderate` in a group with a subject, and `member`, `manager` or `owner` in a hosted
+    /// group. Other groups have no roles.
     pub role: Option<String>,
     /// The user's name in this group.
     pub nickname: Arc<str>,

@@ -202,7 +202,7 @@ fn outsiders(view: View<'_>, group: &GroupKey, now: Timestamp) -> StoreResult<Ve
 fn describe_member(
     view: View<'_>,
     group: &GroupKey,
-    hosted: Option<&Group>,
+    role: Option<String>,
     user: &UserKey,
     joined: Timestamp,
     now: Timestamp,
@@ -211,7 +211,7 @@ fn describe_member(
     Ok(Member {
         id: user.id().into(),
         name: read::profile(view, user)?.name,
-        role: hosted.map(|hosted| word(hosted.role_of_member(user.id()))),
+        role,
         nickname: MemberDetails::read(view, group, user)?.nickname,
         joined: joined.millis(),
         muted_until: mute.map(|mute| mute.until.end_millis()),
@@ -237,6 +237,7 @@ fn read_details(
     now: Timestamp,
 ) -> StoreResult<GroupDetails> {
     let hosted = if group.kind == Kind::Group { Group::read(view, group)? } else { None };
+    let subject = read::subject(view, group)?;
     let outsiders = if after.is_none() { outsiders(view, group, now)? } else { Vec::new() };
 
     let (page, has_more) = read::members(view, group, after.unwrap_or_default(), limit)?;
@@ -244,13 +245,18 @@ fn read_details(
     let mut members = Vec::new();
     for (id, joined) in &page {
         let Ok(user) = group.key.sibling(id) else { continue };
-        members.push(describe_member(view, group, hosted.as_ref(), &user, *joined, now)?);
+        let member_role = match &hosted {
+            Some(hosted) => Some(word(hosted.role_of_member(id))),
+            None if subject.is_some() => Some(read::roles::of(view, group, id)?.word().to_owned()),
+            None => None,
+        };
+        members.push(describe_member(view, group, member_role, &user, *joined, now)?);
     }
 
     Ok(GroupDetails {
         group: describe(&group.named(), &read::group_name(view, group)?.unwrap_or_default()),
         hosted: hosted.map(|hosted| hosted::describe(&hosted, role)),
-        subject: read::subject(view, group)?.map(|subject| describe_subject(&subject, role)),
+        subject: subject.map(|subject| describe_subject(&subject, role)),
         is_muted: read::group_setting(view, group, GroupSetting::Muted)?.is_some(),
         members,
         outsiders: outsiders.iter().take(MAX_OUTSIDERS).map(read::Penalties::json).collect(),

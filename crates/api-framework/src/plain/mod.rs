@@ -8,6 +8,5 @@
 mod strict;
 mod values;
 
-pub use crate::words;
 pub use strict::{read_body, read_query};
-pub use values::{ById, Change, JsonObject, LongText, find_word};
+pub use values::{ById, Change, JsonObject, LongText};

@@ -5,8 +5,9 @@ use crate::{
     objects::members,
     parameter::{Parameter, Schema},
     params::{Params, Value},
+    shape::{Described, Shape},
 };
-use hongyan_core::model::UserKey;
+use hongyan_core::{model::UserKey, read::roles::Role};
 use std::sync::Arc;
 
 /// A field that changes a stored value.
@@ -131,64 +132,27 @@ fn present<'a>(params: &Params<'a>, name: &str) -> Option<&'a str> {
     params.json(name).filter(|json| *json != "null")
 }
 
-/// Declares an enum whose values are strings in JSON. It can be a field of a call, and part of a shape.
-///
-/// ```ignore
-/// words! {
-///     /// What a member may do.
-///     pub(crate) RoleName { Read = "read", Write = "write" }
-/// }
-/// ```
-#[macro_export]
-macro_rules! words {
-    ($(#[doc = $doc:literal])+ $visibility:vis $name:ident { $($variant:ident = $word:literal),+ $(,)? }) => {
-        $(#[doc = $doc])+
-        #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-        $visibility enum $name { $(#[doc = $word] $variant),+ }
+const ROLE_WORDS: &[&str] = &[Role::Read.word(), Role::Write.word(), Role::Moderate.word()];
 
-        impl $name {
-            /// Its string in JSON.
-            $visibility const fn as_str(self) -> &'static str {
-                match self { $(Self::$variant => $word),+ }
-            }
-        }
-
-        impl $crate::parameter::Parameter for $name {
-            fn schema() -> $crate::parameter::Schema {
-                $crate::parameter::Schema::Word(&[$($word),+])
-            }
-
-            fn find(
-                params: &$crate::params::Params<'_>,
-                _app: &str,
-                name: &str,
-            ) -> Result<Option<Self>, $crate::error::ApiError> {
-                $crate::plain::find_word(params, name, &[$(Self::$variant),+], Self::as_str)
-            }
-        }
-
-        impl $crate::shape::Described for $name {
-            const SHAPE: $crate::shape::Shape = $crate::shape::Shape::Text;
-        }
-    };
-}
-
-/// Reads a field of a type that [`words!`] declares. An empty text is an error, not a missing value.
-#[doc(hidden)]
-pub fn find_word<T: Copy>(
-    params: &Params<'_>,
-    name: &str,
-    all: &[T],
-    as_str: fn(T) -> &'static str,
-) -> Result<Option<T>, ApiError> {
-    let text = params.text(name)?;
-    if text.is_none() && !params.is_empty_text(name) {
-        return Ok(None);
+impl Parameter for Role {
+    fn schema() -> Schema {
+        Schema::Word(ROLE_WORDS)
     }
 
-    let found = all.iter().copied().find(|value| text.as_deref() == Some(as_str(*value)));
-    found.map(Some).ok_or_else(|| {
-        let words: Vec<_> = all.iter().map(|value| format!("{:?}", as_str(*value))).collect();
-        ApiError::parameter(name, format!("must be one of {}", words.join(", ")))
-    })
+    /// An empty text is an error, not a missing value.
+    fn find(params: &Params<'_>, _app: &str, name: &str) -> Result<Option<Self>, ApiError> {
+        let text = params.text(name)?;
+        if text.is_none() && !params.is_empty_text(name) {
+            return Ok(None);
+        }
+
+        text.as_deref().and_then(Self::from_word).map(Some).ok_or_else(|| {
+            let words: Vec<_> = ROLE_WORDS.iter().map(|word| format!("{word:?}")).collect();
+            ApiError::parameter(name, format!("must be one of {}", words.join(", ")))
+        })
+    }
+}
+
+impl Described for Role {
+    const SHAPE: Shape = Shape::Text;
 }

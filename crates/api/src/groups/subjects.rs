@@ -90,6 +90,7 @@ impl Prepare {
             intent: Intent::Ensure,
             members: self.users.0.into_iter().map(|user| (user, None)).collect(),
             removed: Vec::new(),
+            unmuted: Vec::new(),
             subject,
             name: self.name.map(|name| name.0).filter(|name| !name.is_empty()),
             is_read_only: None,

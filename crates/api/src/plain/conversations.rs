@@ -1,5 +1,6 @@
 //! Conversations: groups with a subject, whose members have roles.
 
+use super::lookup;
 use crate::{
     context::Context,
     groups::subjects::{Address, prepare},
@@ -7,8 +8,8 @@ use crate::{
 use hongyan_api_framework::{
     call::{Outcome, call},
     error::ApiError,
-    parameter::{Number, Text},
-    plain::{ById, Change, words},
+    parameter::{Number, Text, Users},
+    plain::{ById, Change},
     reply::Fields,
     shape::{Map, Nullable, shapes},
 };
@@ -20,7 +21,6 @@ use hongyan_core::{
         self, Subject, View,
         roles::{self, Role},
     },
-    replica::Refused,
     store::StoreError,
 };
 use hongyan_hub::{Initiator, Intent, Preparation, Prepared, SubjectChange};
@@ -31,21 +31,6 @@ use std::sync::Arc;
 const MEMBERS: usize = 1_000;
 /// Conversations in a page of the list, unless the call has a limit.
 const DEFAULT_LIMIT: usize = 100;
-
-words! {
-    /// What a member may do.
-    pub(crate) RoleName { Read = "read", Write = "write", Moderate = "moderate" }
-}
-
-impl From<RoleName> for Role {
-    fn from(name: RoleName) -> Self {
-        match name {
-            RoleName::Read => Self::Read,
-            RoleName::Write => Self::Write,
-            RoleName::Moderate => Self::Moderate,
-        }
-    }
-}
 
 shapes! {
     /// What a conversation is about.
@@ -63,7 +48,9 @@ shapes! {
     PlainConversation {
         ..PlainConversationDetails,
         /// The role of each member: `read`, `write` or `moderate`.
-        "members": Map<RoleName>,
+        "members": Map<Role>,
+        /// Those of `members` who are muted in this conversation, for example by a moderator.
+        "muted": Vec<String>,
         /// If there are further members, the value for `after` in `conversations/get`.
         "next": Nullable<String>,
     }
@@ -72,7 +59,7 @@ shapes! {
     PlainListedConversation {
         ..PlainConversationDetails,
         /// The role of `user`, if the call names one.
-        "role": Option<RoleName>,
+        "role": Option<Role>,
     }
 }
 
@@ -83,7 +70,7 @@ call! {
         /// The conversation.
         id: UserKey = "id",
         /// The role of each user: `read`, `write` or `moderate`.
-        members: ById<RoleName, MEMBERS> = "members",
+        members: ById<Role, MEMBERS> = "members",
         /// What it is about, in one line. Without a title, a conversation of two looks like a private chat.
         title: Change<Text<128>> = "title",
         /// A description, such as a price. It needs a title.
@@ -98,22 +85,27 @@ call! {
     response: { ..PlainConversation, "left": Vec<String> }
     example:
         r#"{"id":"lesson-7","title":"Fractions","text":null,"picture":null,"link":null,"readOnly":false,"#
-        r#""members":{"ann":"write","mum":"read","tom":"moderate"},"next":null,"left":[]}"#
+        r#""members":{"ann":"write","mum":"read","tom":"moderate"},"muted":[],"next":null,"left":[]}"#
 }
 
 impl Put {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        let group = GroupKey::new(Kind::Group, self.id);
+        let group = context.hub.read(move |view| read::group_or_discussion(view, self.id)).await?;
+        if group.kind != Kind::Group {
+            return Err(ApiError::conflict("id names a discussion that users have created. Use another id"));
+        }
+
         let wanted = Preparation {
             group: group.clone(),
             intent: Intent::Ensure,
-            members: self.members.0.into_iter().map(|(user, role)| (user, Some(role.into()))).collect(),
+            members: self.members.0.into_iter().map(|(user, role)| (user, Some(role))).collect(),
             removed: Vec::new(),
+            unmuted: Vec::new(),
             subject: subject_change(self.title, self.text, self.picture, self.link),
             name: None,
             is_read_only: self.read_only.given().map(Option::unwrap_or_default),
         };
-        let prepared = apply(&context, &wanted).await?;
+        let prepared = prepare(&context, &wanted).await?;
 
         let left: Vec<_> = prepared.left.iter().map(UserKey::id).collect();
         Ok(conversation(&context, group, Arc::default()).await?.with("left", left))
@@ -121,13 +113,15 @@ impl Put {
 }
 
 call! {
-    /// Changes a conversation that exists. Unlike `conversations/put`, it also removes members, and adds former
-    /// ones again.
+    /// Changes a conversation that exists. Unlike `conversations/put`, it also removes members, adds former
+    /// ones again, and ends mutes.
     Update("api/conversations/update") {
         /// The conversation.
         id: UserKey = "id",
         /// The role of each user: `read`, `write` or `moderate`. `null` removes the user. Other members stay.
-        members: Option<ById<Change<RoleName>, MEMBERS>> = "members",
+        members: Option<ById<Change<Role>, MEMBERS>> = "members",
+        /// The users whose mutes in this conversation end. They need not be members.
+        unmute: Option<Users<MEMBERS>> = "unmute",
         /// What it is about, in one line.
         title: Change<Text<128>> = "title",
         /// A description, such as a price. It needs a title.
@@ -142,22 +136,18 @@ call! {
     response: { ..PlainConversation }
     example:
         r#"{"id":"lesson-7","title":"Fractions","text":null,"picture":null,"link":null,"readOnly":true,"#
-        r#""members":{"ann":"write","tom":"moderate"},"next":null}"#
+        r#""members":{"ann":"write","tom":"moderate"},"muted":[],"next":null}"#
 }
 
 impl Update {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        let group = GroupKey::new(Kind::Group, self.id);
-        let key = group.clone();
-        if context.hub.read(move |view| read::subject(view, &key)).await?.is_none() {
-            return Err(unknown(&group));
-        }
+        let group = find(&context, &self.id).await?.ok_or_else(|| unknown(&self.id))?;
 
         let mut members = Vec::new();
         let mut removed = Vec::new();
         for (user, change) in self.members.map_or_default(|members| members.0) {
             match change {
-                Change::Set(role) => members.push((user, Some(role.into()))),
+                Change::Set(role) => members.push((user, Some(role))),
                 Change::Remove => removed.push(user),
                 Change::Keep => {}
             }
@@ -168,11 +158,12 @@ impl Update {
             intent: Intent::Update,
             members,
             removed,
+            unmuted: self.unmute.map_or_default(|users| users.0),
             subject: subject_change(self.title, self.text, self.picture, self.link),
             name: None,
             is_read_only: self.read_only.given().map(Option::unwrap_or_default),
         };
-        apply(&context, &wanted).await?;
+        prepare(&context, &wanted).await?;
         conversation(&context, group, Arc::default()).await
     }
 }
@@ -188,13 +179,14 @@ call! {
     response: { ..PlainConversation }
     example:
         r#"{"id":"lesson-7","title":"Fractions","text":null,"picture":null,"link":null,"readOnly":false,"#
-        r#""members":{"ann":"write","mum":"read","tom":"moderate"},"next":null}"#
+        r#""members":{"ann":"write","mum":"read","tom":"moderate"},"muted":["ann"],"next":null}"#
 }
 
 impl Get {
     pub(crate) async fn run(self, context: Context) -> Outcome {
         let after = self.after.map_or_default(|user| user.id().into());
-        conversation(&context, GroupKey::new(Kind::Group, self.id), after).await
+        let group = find(&context, &self.id).await?.ok_or_else(|| unknown(&self.id))?;
+        conversation(&context, group, after).await
     }
 }
 
@@ -278,26 +270,27 @@ call! {
 
 impl Remove {
     pub(crate) async fn run(self, context: Context) -> Outcome {
+        let exists = find(&context, &self.id).await?.is_some();
         let group = GroupKey::new(Kind::Group, self.id);
-        let key = group.clone();
-        let state = context.hub.read(move |view| {
-            let was_dismissed = read::dismissed(view, &key)? > Timestamp::ZERO
-                && !read::group_exists(view, &key)?
-                && !was_hosted(view, &key)?;
-            Ok((read::subject(view, &key)?.is_some(), was_dismissed))
-        });
-        let (exists, was_dismissed) = state.await?;
-
         if exists {
             let initiator = Initiator::silent(&context.app.key);
             context.retry(|| context.hub.dismiss(&initiator, &group)).await?;
         }
+
         // An earlier call may have failed between the two steps.
-        if exists || was_dismissed {
+        let key = group.clone();
+        if exists || context.hub.read(move |view| is_dismissed(view, &key)).await? {
             context.retry(|| context.hub.remove_conversation(&group)).await?;
         }
         Ok(Fields::none())
     }
+}
+
+/// Whether a group that was not hosted has been dismissed, and not created again.
+fn is_dismissed(view: View<'_>, group: &GroupKey) -> Result<bool, StoreError> {
+    Ok(read::dismissed(view, group)? > Timestamp::ZERO
+        && !read::group_exists(view, group)?
+        && !was_hosted(view, group)?)
 }
 
 fn subject_change(
@@ -315,26 +308,21 @@ fn subject_change(
     }
 }
 
-/// Prepares the group, unless its id is taken or the cluster cannot store its roles yet.
-async fn apply(context: &Context, wanted: &Preparation) -> Result<Prepared, ApiError> {
-    let id = wanted.group.key.clone();
-    if context.hub.read(move |view| read::group_or_discussion(view, id)).await?.kind != Kind::Group {
-        return Err(ApiError::conflict("id names a discussion that users have created. Use another id"));
+/// The conversation with this id. Fails for one that these calls cannot manage.
+async fn find(context: &Context, id: &UserKey) -> Result<Option<GroupKey>, ApiError> {
+    match lookup::find(context, Kind::Group, id).await? {
+        Some(found) if !found.has_subject => Err(ApiError::conflict(
+            "id names a group that conversations/put has not created. Manage it with RongCloud's calls or in \
+             the console",
+        )),
+        found => Ok(found.map(|found| found.group)),
     }
-
-    let needs_level = wanted.members.iter().any(|(_, role)| *role != Some(Role::Write));
-    if needs_level && let Err(why @ Refused::Outdated(_)) = context.hub.require_level(roles::LEVEL).await {
-        let level = roles::LEVEL;
-        return Err(ApiError::conflict(format!(
-            "the roles read and moderate need feature level {level}: {why}"
-        )));
-    }
-    prepare(context, wanted).await
 }
 
 /// A conversation with the page of its members after the id `after`.
 async fn conversation(context: &Context, group: GroupKey, after: Arc<str>) -> Outcome {
     let key = group.clone();
+    let now = context.hub.now();
     let read = context.hub.read(move |view| {
         let Some(fields) = details(view, &key)? else { return Ok(None) };
         let (members, has_more) = read::members(view, &key, &after, MEMBERS)?;
@@ -343,9 +331,11 @@ async fn conversation(context: &Context, group: GroupKey, after: Arc<str>) -> Ou
         let words = roles::of_each(view, &key, &ids)?.into_iter().map(Role::word);
         let members: Value = ids.iter().map(|id| &**id).zip(words).collect();
         let next = ids.last().filter(|_| has_more).map(|id| &**id);
-        Ok(Some(fields.with("members", members).with("next", next)))
+        let muted = read::muted_among(view, &key, &ids, now)?;
+        let muted: Vec<_> = muted.iter().map(|id| &**id).collect();
+        Ok(Some(fields.with("members", members).with("muted", muted).with("next", next)))
     });
-    read.await?.ok_or_else(|| unknown(&group))
+    read.await?.ok_or_else(|| unknown(&group.key))
 }
 
 /// The fields of a conversation without its members. `None` if the group has no subject.
@@ -361,6 +351,6 @@ fn details(view: View<'_>, group: &GroupKey) -> Result<Option<Fields>, StoreErro
     Ok(Some(fields))
 }
 
-fn unknown(group: &GroupKey) -> ApiError {
-    ApiError::not_found(format!("there is no conversation with the id {}", group.key.id()))
+fn unknown(id: &UserKey) -> ApiError {
+    ApiError::not_found(format!("there is no conversation with the id {}", id.id()))
 }

@@ -39,7 +39,7 @@ impl FactKey {
             (Self::Record(table, user, _), _) if table.is_personal() => Some(UserId::of(user)),
             // A remark is a member's own name for a group. A value of the kind `Attribute` names its user in
             // `by`.
-            (Self::Member(MemberSetting::Remark, _, id), _)
+            (Self::Member(MemberSetting::Remark | MemberSetting::Role, _, id), _)
             | (Self::Attribute(..) | Self::Record(..), FactValue::Attribute { by: id, .. }) => in_app(id),
             _ => None,
         }

@@ -102,9 +102,6 @@ pub enum MemberSetting {
 }
 
 impl MemberSetting {
-    /// The feature level of [`Self::Role`].
-    pub(crate) const ROLE_LEVEL: u32 = 7;
-
     /// Whether it is a mute or a ban.
     #[must_use]
     pub const fn is_penalty(self) -> bool {
@@ -183,8 +180,7 @@ impl FactKey {
     pub const fn level(&self) -> u32 {
         match self {
             Self::Level(level) => *level,
-            Self::Member(MemberSetting::Role, ..) => MemberSetting::ROLE_LEVEL,
-            Self::Record(Table::DELETIONS, ..) => 7,
+            Self::Member(MemberSetting::Role, ..) | Self::Record(Table::DELETIONS, ..) => 7,
             Self::Banned(_)
             | Self::TokensBefore(_)
             | Self::Blocked(..)

@@ -69,7 +69,7 @@ impl CallQuery {
     pub fn read(&self, view: View<'_>) -> Result<FoundCall> {
         let item = super::seen_message(view, &self.user, &self.conversation, self.id, self.now)?;
 
-        let peer = self.peer(view, item.as_ref().map(|item| item.at()))?;
+        let peer = self.peer(view, item.as_deref())?;
         let sees_presence = match (&peer, &self.extra) {
             (Ok(peer), Extra::Presence(rights)) => self.observer(rights).may_see_presence(view, peer)?,
             _ => false,
@@ -103,7 +103,7 @@ impl CallQuery {
         amendments: &[Arc<Item>],
     ) -> Result<Option<(Call, Party)>> {
         let Some(mut call) = call_of(message, amendments) else { return Ok(None) };
-        if !self.was_in_conversation(view, &self.user, message.at)? {
+        if !self.was_in_call(view, &self.user, UserId::of(&message.from), message.at)? {
             return Ok(None);
         }
 
@@ -112,19 +112,15 @@ impl CallQuery {
         Ok(Some((call, party)))
     }
 
-    /// The other user, or why the two cannot talk. `dialled` is the time of the record, if there is one.
-    fn peer(
-        &self,
-        view: View<'_>,
-        dialled: Option<Timestamp>,
-    ) -> Result<std::result::Result<UserKey, Refused>> {
+    /// The other user, or why the two cannot talk. `record` is that of the call, if it exists.
+    fn peer(&self, view: View<'_>, record: Option<&Item>) -> Result<std::result::Result<UserKey, Refused>> {
         let Some(peer) = self.only_other_user(view)? else { return Ok(Err(NO_PAIR)) };
         if permissions::has_blocked(view, &self.user, peer.id())? {
             return Ok(Err(Why::BlockedByUser.because(format!("the user has blocked {}", peer.id()))));
         }
 
-        let obstacle = match dialled {
-            Some(dialled) => self.obstacle_in_call(view, &peer, dialled)?,
+        let obstacle = match record {
+            Some(record) => self.obstacle_in_call(view, &peer, record)?,
             // A ban is no obstacle here. It does not stop a message either, so a refusal would reveal it.
             None => self.is_muted_in_group(view, &peer)?.then_some(CANNOT_ANSWER),
         };
@@ -132,13 +128,9 @@ impl CallQuery {
     }
 
     /// What has taken `peer` out of a call that exists.
-    fn obstacle_in_call(
-        &self,
-        view: View<'_>,
-        peer: &UserKey,
-        dialled: Timestamp,
-    ) -> Result<Option<Refused>> {
-        if !self.was_in_conversation(view, peer, dialled)? {
+    fn obstacle_in_call(&self, view: View<'_>, peer: &UserKey, record: &Item) -> Result<Option<Refused>> {
+        let dialled = record.at();
+        if !self.was_in_call(view, peer, record.concerned().user, dialled)? {
             return Ok(Some(Refused::CallOver));
         }
 
@@ -171,14 +163,21 @@ impl CallQuery {
         Ok(super::only_other_member(view, &group, user)?.and_then(|id| user.sibling(&id).ok()))
     }
 
-    /// Whether `user` was in the conversation when a call was dialled. Whoever replaces a member of a group
-    /// must not take over the call, and neither must a reader.
-    fn was_in_conversation(&self, view: View<'_>, user: &UserKey, dialled: Timestamp) -> Result<bool> {
+    /// Whether `user` is a party of the call that `caller` has dialled. The record does not name the callee.
+    /// Whoever replaces a member of a group must not take over the call, and neither must a former reader.
+    fn was_in_call(
+        &self,
+        view: View<'_>,
+        user: &UserKey,
+        caller: UserId,
+        dialled: Timestamp,
+    ) -> Result<bool> {
         if self.conversation.kind == Kind::Private {
             return Ok(true);
         }
         let Some(group) = GroupKey::named_by(user, &self.conversation) else { return Ok(false) };
-        let was_reader = roles::reader_since(view, &group, user.id())?.is_some_and(|since| since <= dialled);
+        let was_reader =
+            UserId::of(user) != caller && roles::may_have_read_only(view, &group, user.id(), dialled)?;
         Ok(!was_reader && super::access(view, &group, user.id())?.changes.was_member(dialled))
     }
 

@@ -104,8 +104,8 @@ pub fn invitations(view: View<'_>, by: &UserKey, invited: &str) -> Result<Vec<Ar
 }
 
 /// The keys of the settings that a group has, including its settings for single users. The times of its
-/// creation and dismissal are not among them. Nor are roles: a dismissal removes these keys first, and a
-/// reader could write until it is stored.
+/// creation and dismissal are not among them. Nor are roles: a dismissal removes these keys before its own
+/// fact is stored, and a reader could write in between.
 pub fn all_settings(view: View<'_>, group: &GroupKey) -> Result<Vec<FactKey>> {
     use {GroupSetting as G, MemberSetting as M};
     let mut keys = Vec::new();

@@ -69,7 +69,7 @@ pub use memberships::{
     Joined, Memberships, Named, RECENTLY_LEFT, access, as_reader, former_name, groups, groups_after,
     is_banned, readable, room_access,
 };
-pub use penalties::{Penalties, penalties};
+pub use penalties::{Penalties, muted_among, penalties};
 pub use receipts::{Readers, readers};
 pub use restrictions::{is_muted, is_muted_alone, is_muted_widely, muted_in_all};
 pub use search::readable_groups;

@@ -2,7 +2,7 @@
 
 use super::{View, members_with, profile};
 use crate::{
-    log::{GroupKey, MemberSetting},
+    log::{Fact, FactKey, GroupKey, MemberSetting},
     model::Timestamp,
     store::Result,
 };
@@ -29,6 +29,25 @@ impl Penalties {
         let end = |until: Option<Timestamp>| until.map(Timestamp::end_millis);
         json!({ "id": self.user, "name": self.name, "muted": end(self.muted), "banned": end(self.banned) })
     }
+}
+
+/// The ids of those of these users who are muted in this group alone.
+pub fn muted_among(
+    view: View<'_>,
+    group: &GroupKey,
+    users: &[Arc<str>],
+    now: Timestamp,
+) -> Result<Vec<Arc<str>>> {
+    let key = |user: &Arc<str>| FactKey::Member(MemberSetting::Muted, group.clone(), user.clone());
+    let keys: Vec<_> = users.iter().map(key).collect();
+    let since = super::penalties_since(view, group)?;
+    let is_running = |fact: &Fact| fact.at >= since && fact.time() > Some(now);
+
+    let with_facts = users.iter().zip(view.store.facts_of(&keys)?);
+    Ok(with_facts
+        .filter(|(_, fact)| fact.as_ref().is_some_and(is_running))
+        .map(|(user, _)| user.clone())
+        .collect())
 }
 
 /// Up to `limit` users with a penalty, by id and after the id `after`, and whether there are more.

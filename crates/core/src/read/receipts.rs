@@ -44,12 +44,11 @@ pub fn readers(
     messages: &[&Item],
     max: usize,
 ) -> Result<Option<Vec<Readers>>> {
-    let (mut members, more) = members(view, group, "", max)?;
+    let (members, more) = members(view, group, "", max)?;
     if more {
         return Ok(None);
     }
-    let uncounted = roles::readers(view, group)?;
-    members.retain(|(id, _)| uncounted.binary_search(id).is_err());
+    let members = roles::without_readers(view, group, members)?;
 
     let dismissed_at = dismissed(view, group)?;
     let keys: Vec<_> = members.iter().map(|(id, _)| FactKey::ReadUpto(group.clone(), id.clone())).collect();

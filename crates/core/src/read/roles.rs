@@ -1,9 +1,9 @@
 //! The roles of the members of a group with a [subject](super::Subject).
 //!
 //! A role is a fact. A member without one can write. A dismissal ends all roles. A leave ends the role of a
-//! moderator, but not that of a reader, so nobody gains a right by joining again.
+//! moderator, but not that of a reader, so nobody gains a right by joining again. An erasure deletes it.
 
-use super::{View, member_setting, members, members_with};
+use super::{Member, View, dismissed, member_setting, members};
 use crate::{
     log::{Fact, FactKey, FactValue, GroupKey, MemberSetting},
     model::{Kind, Timestamp},
@@ -12,8 +12,6 @@ use crate::{
 };
 use std::sync::Arc;
 
-/// The feature level that readers and moderators need.
-pub const LEVEL: u32 = MemberSetting::ROLE_LEVEL;
 /// A group with more members is no pair, even if all but two of them are readers. This bounds the reads for
 /// each message.
 const MAX_MEMBERS_OF_PAIR: usize = 22;
@@ -35,6 +33,9 @@ pub enum Role {
 }
 
 impl Role {
+    /// All roles, with the fewest rights first.
+    pub const ALL: [Self; 3] = [Self::Read, Self::Write, Self::Moderate];
+
     /// Its name for clients and back ends, and in its fact.
     #[must_use]
     pub const fn word(self) -> &'static str {
@@ -43,6 +44,12 @@ impl Role {
             Self::Write => "write",
             Self::Moderate => "moderate",
         }
+    }
+
+    /// The role with this name.
+    #[must_use]
+    pub fn from_word(word: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|role| role.word() == word)
     }
 
     /// The fact that gives this role to the user with this id.
@@ -54,11 +61,7 @@ impl Role {
 
     /// The role that a fact names. A role of a later version gives no right but to read.
     fn named_by(fact: &Fact) -> Self {
-        match fact.text().map(|word| &**word) {
-            None => Self::Write,
-            Some("moderate") => Self::Moderate,
-            Some(_) => Self::Read,
-        }
+        fact.text().map_or(Self::Write, |word| Self::from_word(word).unwrap_or(Self::Read))
     }
 }
 
@@ -79,12 +82,18 @@ pub fn of_each(view: View<'_>, group: &GroupKey, users: &[Arc<str>]) -> Result<V
     }
 
     let keys: Vec<_> = users.iter().map(|user| key(group, user)).collect();
-    let mut roles = Vec::new();
-    // Most members have no fact, and so need no further read.
-    for (user, fact) in users.iter().zip(view.store.facts_of(&keys)?) {
-        roles.push(if fact.is_some() { of(view, group, user)? } else { Role::Write });
-    }
-    Ok(roles)
+    let since = dismissed(view, group)?;
+    let role = |(user, fact): (&Arc<str>, Option<Fact>)| {
+        in_force(view, group, user, fact.filter(|fact| fact.at >= since).as_ref())
+    };
+    users.iter().zip(view.store.facts_of(&keys)?).map(role).collect()
+}
+
+/// Those of these members who are no readers.
+pub fn without_readers(view: View<'_>, group: &GroupKey, members: Vec<Member>) -> Result<Vec<Member>> {
+    let ids: Vec<_> = members.iter().map(|(id, _)| id.clone()).collect();
+    let with_roles = members.into_iter().zip(of_each(view, group, &ids)?);
+    Ok(with_roles.filter(|(_, role)| *role != Role::Read).map(|(member, _)| member).collect())
 }
 
 /// The role that a fact gives now.
@@ -104,18 +113,21 @@ pub fn reader_since(view: View<'_>, group: &GroupKey, user: &str) -> Result<Opti
     Ok(fact.filter(|fact| Role::named_by(fact) == Role::Read).map(|fact| fact.at))
 }
 
-/// The refusal of anything that is written in the name of this user, if the user is a reader.
-pub fn refusal(view: View<'_>, group: &GroupKey, user: &str) -> Result<Option<Refused>> {
-    Ok(reader_since(view, group, user)?.map(|_| ONLY_READS))
-}
-
-/// The ids of a group's readers, in order. Some of them may have left.
-pub fn readers(view: View<'_>, group: &GroupKey) -> Result<Vec<Arc<str>>> {
-    if group.kind != Kind::Group {
-        return Ok(Vec::new());
+/// Whether the user with this id may have been a reader at the time `at`.
+///
+/// Only the latest role is stored. A user who has become a reader since `at` had another role before. One who
+/// has got another role since may have been a reader.
+pub(super) fn may_have_read_only(
+    view: View<'_>,
+    group: &GroupKey,
+    user: &str,
+    at: Timestamp,
+) -> Result<bool> {
+    match reader_since(view, group, user)? {
+        Some(since) => Ok(since <= at),
+        // The role `write` is a removal, which `member_setting` would leave out.
+        None => Ok(view.store.fact(&key(group, user))?.is_some_and(|fact| fact.at > at)),
     }
-    let all = members_with(view, group, MemberSetting::Role)?.into_iter();
-    Ok(all.filter(|(_, fact)| Role::named_by(fact) == Role::Read).map(|(user, _)| user).collect())
 }
 
 /// The members of a group, by whether they can write.

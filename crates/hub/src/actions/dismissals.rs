@@ -16,7 +16,7 @@ use hongyan_core::{
     contacts::groups::{self, Group},
     discussion::Requests,
     log::{
-        FactKey, FactValue, GroupKey, GroupSetting, Table,
+        FactKey, FactValue, GroupKey, GroupSetting, MemberSetting, Table,
         dismissal::{self, Dismissals},
     },
     model::{Kind, Timestamp, UserKey},
@@ -129,17 +129,22 @@ impl Hub {
         events: Requests,
     ) -> Result<(), ActionError> {
         let key = group.clone();
-        let (settings, hosted) =
-            self.read(move |view| Ok((read::all_settings(view, &key)?, Group::read(view, &key)?))).await?;
+        let read = self.read(move |view| {
+            let roles = read::members_with(view, &key, MemberSetting::Role)?;
+            Ok((read::all_settings(view, &key)?, roles, Group::read(view, &key)?))
+        });
+        let (settings, roles, hosted) = read.await?;
 
-        // In this order: remove the settings, mark the dismissal as pending, record it as final, and end
-        // the group.
+        // In this order: remove the settings, mark the dismissal as pending, record it as final, end the
+        // group, and remove the roles. Without a role, a reader could write until the group has ended.
         let mut facts: Vec<_> = settings.into_iter().map(|key| (key, None)).collect();
         facts.push((pending_key(group), Some(FactValue::Text("true".into()))));
         let key = dismissal::key(group, self.node());
         let (previous, key) = self.read(move |view| Ok((view.store.fact(&key)?, key))).await?;
         facts.push((key, Some(dismissal::value(previous.as_ref()))));
         facts.push(self.dismissal_fact(group));
+        let role_key = |(user, _)| FactKey::Member(MemberSetting::Role, group.clone(), user);
+        facts.extend(roles.into_iter().map(role_key).map(|key| (key, None)));
         self.write([self.requests_to_set(facts).await?, events].concat()).await?;
 
         self.report_unused(hosted.and_then(|hosted| hosted.picture()));

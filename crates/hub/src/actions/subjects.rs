@@ -12,7 +12,7 @@ use hongyan_core::{
     access::Access,
     contacts::groups::was_hosted,
     discussion::Requests,
-    log::{FactKey, FactValue, GroupKey, GroupSetting},
+    log::{FactKey, FactValue, GroupKey, GroupSetting, MemberSetting},
     model::{Timestamp, UserKey},
     read::{
         self, Subject, View,
@@ -34,6 +34,9 @@ pub struct Preparation {
     pub members: Vec<(UserKey, Option<Role>)>,
     /// The users who should not be members.
     pub removed: Vec<UserKey>,
+    /// The users who should not be muted in it. A user who becomes a moderator is unmuted too, because no
+    /// other moderator could do that.
+    pub unmuted: Vec<UserKey>,
     /// Its subject.
     pub subject: SubjectChange,
     /// Its name. Without one, the name follows the title of the subject, until the group is renamed.
@@ -125,6 +128,7 @@ impl Preparation {
         // imported is confirmed with a leave at the time zero. That is before every join, so it has no effect
         // on access. It only keeps a later import from withdrawing the membership.
         let mut joining = 0;
+        let mut unmuted: BTreeSet<_> = self.unmuted.iter().collect();
         for (user, role) in &self.members {
             let access = read::access(view, group, user.id())?;
             // Only memberships since the last dismissal count.
@@ -135,16 +139,26 @@ impl Preparation {
                 continue;
             }
 
-            if is_new || has_left {
+            let joins = is_new || has_left;
+            if joins {
                 joining += 1;
                 missing.memberships.push((user.clone(), MemberChange::Join.request(group)));
             } else if let Some(at) = access.changes.confirmation() {
                 missing.memberships.push((user.clone(), Request::LeaveAt(group.clone(), at)));
             }
-            if let Some(role) = *role
-                && role != roles::of(view, group, user.id())?
-            {
+
+            let Some(role) = *role else { continue };
+            // A join gets its own fact: an earlier one may be that of an erased user, and about to be deleted.
+            if (joins && role != Role::Write) || role != roles::of(view, group, user.id())? {
                 missing.roles.push(role.fact(group, user.id()));
+                unmuted.extend((role == Role::Moderate).then_some(user));
+            }
+        }
+
+        for user in unmuted {
+            if read::restrictions::mute_in_one(view, group, user, now)?.is_some() {
+                let mute = FactKey::Member(MemberSetting::Muted, group.clone(), user.id().into());
+                missing.settings.push((mute, None));
             }
         }
 

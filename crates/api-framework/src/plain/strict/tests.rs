@@ -2,15 +2,10 @@ use super::*;
 use crate::{
     call::{Parameters, parameters},
     parameter::{Number, Text},
-    plain::{ById, Change, JsonObject, words},
+    plain::{ById, Change, JsonObject},
 };
-use hongyan_core::model::UserKey;
+use hongyan_core::{model::UserKey, read::roles::Role};
 use proptest::prelude::*;
-
-words! {
-    /// A role.
-    Role { Read = "read", Write = "write" }
-}
 
 parameters! {
     /// A field of each type.
@@ -78,7 +73,7 @@ fn an_error_names_the_field() {
         (r#"{"id":7,"content":"{}"}"#, "content must be an object."),
         (r#"{"id":7,"members":["ann"]}"#, "members must be an object."),
         (r#"{"id":7,"members":{"ann":{"role":"read"}}}"#, "members.ann must be a string."),
-        (r#"{"id":7,"members":{"ann":""}}"#, r#"members.ann must be one of "read", "write"."#),
+        (r#"{"id":7,"members":{"ann":""}}"#, r#"members.ann must be one of "read", "write", "moderate"."#),
         (r#"{"id":7,"members":{"":"read"}}"#, "members has an id that is empty."),
         (r#"{"id":7,"members":{"a":null,"b":null,"c":null}}"#, "members has 3 entries, the limit is 2."),
     ] {

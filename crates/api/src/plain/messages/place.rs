@@ -1,10 +1,13 @@
 //! The *place* of a message: a conversation, a chatroom, or the private chat of two users.
 
-use crate::context::Context;
+use crate::{
+    context::Context,
+    plain::lookup::{self, Found},
+};
 use hongyan_api_framework::{call::parameters, error::ApiError, sending::message_parameters::StoredUid};
 use hongyan_core::{
     access::Reader,
-    log::{Amended, GroupKey, GroupSetting, Item},
+    log::{Amended, GroupKey, Item},
     model::{Conversation, ConversationId, Kind, MessageId, Timestamp, UserId, UserKey},
     read::{self, View},
     store::StoreError,
@@ -37,17 +40,11 @@ impl PlaceFields {
             _ => return Err(ApiError::parameter("exactly one of conversation, room and to", "is required")),
         };
 
-        let look_up = || {
-            let id = id.clone();
-            context.hub.read(move |view| Place::of_group(view, kind, id))
-        };
-        let mut place = look_up().await?;
-        // Another node may just have created it.
-        if place.is_none() && context.hub.catch_up().await {
-            place = look_up().await?;
-        }
         let field = hongyan_plain::place_field(kind);
-        place.ok_or_else(|| ApiError::not_found(format!("there is no such {field}.")))
+        let found = lookup::find(context, kind, id).await?;
+        let Found { group, since, .. } =
+            found.ok_or_else(|| ApiError::not_found(format!("there is no such {field}.")))?;
+        Ok(Place { kind: group.kind, id: group.conversation(), target: group.key, since })
     }
 }
 
@@ -68,21 +65,6 @@ pub(super) fn no_message() -> ApiError {
 }
 
 impl Place {
-    fn of_group(view: View<'_>, named: Kind, id: UserKey) -> Result<Option<Self>, StoreError> {
-        let group = GroupKey::new(read::meant_kind(view, named, &id)?, id);
-        let exists = if group.kind == Kind::Chatroom {
-            read::group_setting(view, &group, GroupSetting::Created)?.is_some()
-        } else {
-            read::subject(view, &group)?.is_some() || read::group_exists(view, &group)?
-        };
-        if !exists {
-            return Ok(None);
-        }
-
-        let since = read::dismissed(view, &group)?;
-        Ok(Some(Self { kind: group.kind, id: group.conversation(), target: group.key, since }))
-    }
-
     /// The place as the user `from` names it.
     pub fn named(&self) -> Conversation {
         Conversation { kind: self.kind, target: self.target.id().into() }

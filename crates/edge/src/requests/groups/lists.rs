@@ -113,23 +113,29 @@ fn members_page(
     let discussion =
         if key.kind == Kind::Discussion { Some(Discussion::read(view, key.clone())?) } else { None };
 
-    let all_readers = roles::readers(view, key)?;
-    let count_readers = |members: &[read::Member]| {
-        members.iter().filter(|(user, _)| all_readers.binary_search(user).is_ok()).count()
-    };
+    let users: Vec<_> = members.into_iter().map(|(user, _)| user).collect();
+    let page_roles = roles::of_each(view, key, &users)?;
+
     let is_whole_list = after.is_empty() && !more;
     let (total, readers, total_capped) = match &discussion {
         Some(discussion) => (discussion.members.len(), 0, false),
-        None if is_whole_list => (members.len(), count_readers(&members), false),
+        None if is_whole_list => {
+            (users.len(), page_roles.iter().filter(|role| **role == Role::Read).count(), false)
+        }
         None => {
             let (counted, has_uncounted) = read::members(view, key, "", MAX_COUNTED)?;
-            (counted.len(), count_readers(&counted), has_uncounted)
+            let total = counted.len();
+            // Only a group with a subject has roles.
+            let writers = if read::subject(view, key)?.is_some() {
+                roles::without_readers(view, key, counted)?.len()
+            } else {
+                total
+            };
+            (total, total - writers, has_uncounted)
         }
     };
 
-    let users: Vec<_> = members.into_iter().map(|(user, _)| user).collect();
-    let with_roles = users.iter().cloned().zip(roles::of_each(view, key, &users)?);
-    let roles = with_roles.filter(|(_, role)| *role != Role::Write).collect();
+    let roles = users.iter().cloned().zip(page_roles).filter(|(_, role)| *role != Role::Write).collect();
 
     Ok(Response::Members {
         users,
