@@ -13,6 +13,12 @@ pub const fn place_field(kind: Kind) -> &'static str {
     }
 }
 
+/// The field that names a conversation in a user's list. There, the other user of a private chat is `with`.
+#[must_use]
+pub const fn listed_field(kind: Kind) -> &'static str {
+    if kind.is_between_two() { "with" } else { place_field(kind) }
+}
+
 /// The field `text` of a message with this content: its words without the marks of Markdown, or what a
 /// notification shows of another class, or the line of a notice. Empty if it has none of these.
 #[must_use]
@@ -21,10 +27,8 @@ pub fn message_text(message: &Message, content: &Content) -> String {
         return plain_form;
     }
 
-    let names: &[&str] = match &*message.class {
-        "RC:InfoNtf" => &["message"],
-        class => ClassTexts::of(class).notified,
-    };
+    let texts = ClassTexts::of(&message.class);
+    let names = texts.notified.iter().chain(&texts.body);
     let members = parse_members(content.json());
-    names.iter().map(|name| scalar(&members[*name])).find(|text| !text.trim().is_empty()).unwrap_or_default()
+    names.map(|name| scalar(&members[*name])).find(|text| !text.trim().is_empty()).unwrap_or_default()
 }

@@ -259,8 +259,9 @@ fn groups_of_app(
 }
 
 call! {
-    /// Removes a conversation, if it exists. Its members lose it, with its history. A new one with the same id
-    /// has none of its members, roles and messages.
+    /// Removes a conversation, if it exists. Its members lose it, with its history, and its files end unless
+    /// another message of their senders has them. A new one with the same id has none of its members, roles
+    /// and messages.
     Remove("api/conversations/remove") {
         /// The conversation.
         id: UserKey = "id",
@@ -280,6 +281,7 @@ impl Remove {
         // An earlier call may have failed between the two steps.
         let key = group.clone();
         if exists || context.hub.read(move |view| is_dismissed(view, &key)).await? {
+            context.retry(|| context.hub.end_files_of(&group)).await?;
             context.retry(|| context.hub.remove_conversation(&group)).await?;
         }
         Ok(Fields::none())

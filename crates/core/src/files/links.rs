@@ -9,7 +9,8 @@ const ID_DIGITS: usize = 32;
 /// The fields of a standard class that contain the link to a file.
 ///
 /// The quote of a reply is missing on purpose: it must not keep the file of a recalled original.
-fn fields(class: &str) -> &'static [&'static str] {
+#[must_use]
+pub fn link_members(class: &str) -> &'static [&'static str] {
     match class {
         "RC:ImgMsg" => &["imageUri"],
         "RC:ImgTextMsg" => &["imageUri", "url"],
@@ -23,7 +24,7 @@ fn fields(class: &str) -> &'static [&'static str] {
 /// Whether messages of this class can have files.
 #[must_use]
 pub fn has_links(class: &str) -> bool {
-    !fields(class).is_empty()
+    !link_members(class).is_empty()
 }
 
 /// The links in a content of this class.
@@ -34,7 +35,7 @@ pub fn links_in(class: &str, content: &str) -> Vec<String> {
     }
 
     let content = json::parse_content(content);
-    fields(class).iter().filter_map(|field| content[field].as_str()).map(str::to_owned).collect()
+    link_members(class).iter().filter_map(|field| content[field].as_str()).map(str::to_owned).collect()
 }
 
 /// The files in a content of this class. They may not exist, or belong to somebody else than the sender.

@@ -15,6 +15,7 @@
 //! | `expiry` | when files end, and which node removes their records |
 //! | `links`, `uses`, `fate` | the download links in a message, and when their files end with it |
 //! | `copiers`, `deletions` | who has forwarded a file; which deletions in groups end it in all chats |
+//! | `removals` | the removed conversations, whose messages keep no files |
 //! | `holds` | the files that are kept for users' complaints about messages |
 //!
 //! Invariants:
@@ -36,6 +37,7 @@ mod jobs;
 mod keeper;
 mod links;
 mod peers;
+pub mod removals;
 mod review;
 mod summary;
 pub mod uses;
@@ -47,7 +49,7 @@ pub use fate::{Standing, Status, Use, fate};
 pub use fault::Fault;
 pub use holds::{Holds, reported};
 pub use keeper::{Keeper, Options};
-pub use links::{has_links, linked, links_in, named_by};
+pub use links::{has_links, link_members, linked, links_in, named_by};
 pub use summary::Summary;
 
 use crate::model::{NodeId, UserId};

@@ -16,6 +16,7 @@
 
 use super::{
     Cause, Id, Standing, Status, Use, copiers, deletions, fate, has_links, linked, links_in, named_by,
+    removals,
 };
 use crate::{
     log::{Amend, Amended, Body, Concerned, FactKey, FactValue, GroupSetting, Item, Table},
@@ -337,7 +338,8 @@ impl UseKey {
             return Ok(with(Status::Moderated));
         }
         // A message is blank if its content was removed, as by a recall.
-        let has_ended = item.is_blank() || self.is_edited_out(view, &item, &known)?;
+        let has_ended =
+            item.is_blank() || removals::covers(view, &item)? || self.is_edited_out(view, &item, &known)?;
         Ok(with(if has_ended { Status::Ended } else { Status::Shown }))
     }
 

@@ -1,6 +1,6 @@
 //! Which *members* (fields of the JSON object) of a message's content are text. That depends on the message's
 //! class. Classes that begin with `RC:` are built in, and applications define the others. The filter for
-//! sensitive words, the search and push notifications read this table.
+//! sensitive words, the search, push notifications and the plain calls read this table.
 //!
 //! `tests/services/words-page.test.js` compares it with what the chat page shows.
 
@@ -16,23 +16,31 @@ pub struct ClassTexts {
     pub searched: Members,
     /// A notification shows the first of these that is not blank.
     pub notified: Members,
+    /// What the sender has written: the text, or the caption of a file. An edit replaces it.
+    pub body: Option<&'static str>,
 }
 
 const fn texts(displayed: Members, searched: Members, notified: Members) -> ClassTexts {
-    ClassTexts { displayed, searched, notified }
+    ClassTexts { displayed, searched, notified, body: None }
 }
 
 /// Classes, and their displayed, searched and notified members.
 const BUILT_IN: &[(&[&str], ClassTexts)] = &[
-    (&["RC:TxtMsg", "RC:ReferenceMsg", "RC:StreamMsg"], texts(&["content"], &["content"], &["content"])),
+    (
+        &["RC:TxtMsg", "RC:ReferenceMsg", "RC:StreamMsg"],
+        texts(&["content"], &["content"], &["content"]).with_body("content"),
+    ),
     (&["RC:ImgTextMsg"], texts(&["title", "content"], &["title", "content"], &["title"])),
-    (&["RC:ImgMsg", "RC:GIFMsg"], texts(&["caption"], &["caption"], &["caption"])),
-    (&["RC:SightMsg"], texts(&["name", "caption"], &["caption"], &["caption"])),
-    (&["RC:FileMsg"], texts(&["name", "caption"], &["name", "caption"], &["caption", "name"])),
+    (&["RC:ImgMsg", "RC:GIFMsg"], texts(&["caption"], &["caption"], &["caption"]).with_body("caption")),
+    (&["RC:SightMsg"], texts(&["name", "caption"], &["caption"], &["caption"]).with_body("caption")),
+    (
+        &["RC:FileMsg"],
+        texts(&["name", "caption"], &["name", "caption"], &["caption", "name"]).with_body("caption"),
+    ),
     (&["RC:LBSMsg"], texts(&["poi"], &["poi"], &["poi"])),
     (&["RC:CombineMsg"], texts(&["title", "nameList", "summaryList"], &["summaryList"], &[])),
     (&["RC:CombineV2Msg"], texts(&["title", "nameList", "summaryList"], &[], &[])),
-    (&["RC:InfoNtf"], texts(&["message", "data"], &["message"], &[])),
+    (&["RC:InfoNtf"], texts(&["message", "data"], &["message"], &[]).with_body("message")),
     (&["RC:GrpNtf", "RC:ContactNtf", "RC:ProfileNtf"], texts(&["message", "data"], &[], &[])),
     (&["RC:DizNtf"], texts(&["extension", "message"], &[], &[])),
     (&["RC:CmdNtf"], texts(&["name"], &[], &[])),
@@ -45,6 +53,10 @@ impl ClassTexts {
     /// The members that clients display of the `data` of `RC:GrpNtf`.
     pub const GROUP_DATA: Members =
         &["operatorNickname", "targetUserIds", "targetUserDisplayNames", "targetGroupName", "bulletin"];
+
+    const fn with_body(self, member: &'static str) -> Self {
+        Self { body: Some(member), ..self }
+    }
 
     /// The texts of a class.
     #[must_use]
@@ -77,7 +89,7 @@ mod tests {
     #[test]
     fn searches_and_notifications_use_only_displayed_texts() {
         for (classes, texts) in BUILT_IN {
-            for member in texts.searched.iter().chain(texts.notified) {
+            for member in texts.searched.iter().chain(texts.notified).chain(&texts.body) {
                 assert!(texts.displayed.contains(member), "{member} of {classes:?}");
             }
         }

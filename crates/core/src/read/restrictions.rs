@@ -226,7 +226,8 @@ impl Barriers {
     }
 
     /// Why the message of a back end that asks for checks is refused. Mutes do not stop its private messages.
-    /// The server API makes its own check of a [blocker](Self::blocker).
+    /// RongCloud's calls make their own check of a [blocker](Self::blocker). Plain calls ask
+    /// [`against_back_end`].
     #[must_use]
     pub fn refusal_of_back_end(&self, kind: Kind, to: &Arc<str>) -> Option<Refused> {
         if self.is_blocked {
@@ -235,6 +236,33 @@ impl Barriers {
         let is_muted = kind != Kind::Private && self.restriction.is_some();
         is_muted.then(|| Refused::Muted { group: to.clone() })
     }
+}
+
+/// What keeps a back end from writing in a user's name with a plain call: all that is directed at this user.
+/// The user need not be a member or a friend, and a mute of all members does not count.
+pub fn against_back_end(
+    view: View<'_>,
+    user: &UserKey,
+    kind: Kind,
+    to: &UserKey,
+    now: Timestamp,
+) -> Result<Barriers> {
+    let barriers = Barriers::read(view, Sender { user, friends_only: false, now }, kind, to)?;
+    if kind.is_between_two() {
+        return Ok(barriers);
+    }
+
+    let group = GroupKey::new(kind, to.clone());
+    let reason = barriers.restriction.map(|restriction| restriction.reason);
+    let is_former_reader =
+        reason == Some(Reason::Reader) && !super::access(view, &group, user.id())?.changes.is_member();
+    // Both have no end, so they can hide a mute of this user.
+    let restriction = if is_former_reader || reason == Some(Reason::ReadOnly) {
+        own_mute(view, &group, user, now)?
+    } else {
+        barriers.restriction
+    };
+    Ok(Barriers { restriction: ban(view, &group, user.id(), now)?.or(restriction), ..barriers })
 }
 
 /// What keeps a client from writing to the user or group `to`. For a chatroom, it assumes that the client has

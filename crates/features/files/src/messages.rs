@@ -3,8 +3,9 @@
 //! A *use* is a place that links to a file, usually a message: [`hongyan_core::files::uses`] defines it.
 //! To *review* a file is to hide it if no use is left, or to show it again.
 //!
-//! There are three steps. A stored message adds a record for each use of a file. A recall, an edit or
-//! retention changes that record. Each change of a record makes every node review the file.
+//! There are three steps. A stored message adds a record for each use of a file. A recall, an edit,
+//! retention or the removal of the conversation changes that record. Each change of a record makes every node
+//! review the file.
 //!
 //! Four sources trigger these steps:
 //!
@@ -17,9 +18,12 @@
 
 use super::{Files, Result, uses::PAGE};
 use hongyan_core::{
-    files::uses::{self, UseKey},
+    files::{
+        removals,
+        uses::{self, UseKey},
+    },
     log::{Item, Table},
-    model::{Timestamp, UserKey},
+    model::{MessageId, Timestamp, UserKey},
     read::records,
 };
 use hongyan_hub::{Changed, follow};
@@ -46,6 +50,7 @@ impl Files {
             self.follow_stored_items(),
             self.follow_log(),
             self.follow_uses(),
+            self.follow_removed_conversations(),
             self.follow_retention(),
             self.scan_on_request()
         );
@@ -143,6 +148,35 @@ impl Files {
         });
         let files = self.apply_uses(keys.await?).await?;
         self.review_all(files).await
+    }
+
+    /// Checks the uses in removed conversations. A long one must not delay [`Self::follow_uses`].
+    async fn follow_removed_conversations(&self) {
+        let mut watch = self.hub.watch(&[Table::FILE_USES], Duration::ZERO);
+        loop {
+            let changed = watch.next().await;
+            follow::ready(&self.hub).await;
+            watch.done("end the files of removed conversations", self.check_removed(changed).await);
+        }
+    }
+
+    async fn check_removed(&self, changed: Changed) -> Result<()> {
+        let Changed::Records(records) = changed else {
+            self.scan_request.notify_one();
+            return Ok(());
+        };
+
+        for (_, _, name) in records {
+            let Some(conversation) = removals::named(&name) else { continue };
+            let mut next = Some(MessageId(0));
+            while let Some(first) = next {
+                let keys;
+                (keys, next) =
+                    self.hub.read(move |view| removals::uses_from(view, conversation, first)).await?;
+                self.review_all(self.apply_uses(keys).await?).await?;
+            }
+        }
+        Ok(())
     }
 
     /// Checks the files whose oldest message has expired.

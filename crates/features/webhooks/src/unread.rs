@@ -58,7 +58,7 @@ fn entry(
     let content =
         read::quotes::shown_content(view, user.app(), item.concerned().conversation, &message.content)?;
 
-    let place = if conversation.kind.is_between_two() { "with" } else { "conversation" };
+    let place = hongyan_plain::listed_field(conversation.kind);
     let mut entry = json!({
         "event": "conversation.unread",
         "id": format!("{request}_{:016x}", UserId::of(user).short()),

@@ -9,7 +9,7 @@ use crate::{ActionError, Hub};
 use hongyan_core::{
     discussion::Requests,
     files,
-    log::{Amend, Amended, ConversationSetting, FactKey, GroupKey, Item, RecallMarks},
+    log::{Amend, Amended, ConversationSetting, FactKey, GroupKey, Item, RecallMarks, Table},
     model::{Flags, Kind, Message, MessageId, Origin, Timestamp, UserId, UserKey},
     read::{self, View},
     replica::Request,
@@ -144,6 +144,16 @@ impl Hub {
             }
         }
         Ok(Deleted { count, has_more: false })
+    }
+
+    /// Lets the files in the messages of a dismissed group or a closed chatroom [end](files::removals).
+    pub async fn end_files_of(&self, group: &GroupKey) -> Result<(), ActionError> {
+        let key = group.clone();
+        let dismissed = self.read(move |view| read::dismissed(view, &key)).await?;
+
+        let app = UserKey::of_app(group.key.app());
+        let name = files::removals::name(group.conversation());
+        Ok(self.set_record(Table::FILE_USES, &app, &name, Some(&dismissed)).await?)
     }
 
     /// Removes a dismissed group from the lists and histories of all who have been its members.

@@ -2,7 +2,10 @@
 
 use base64::{Engine as _, engine::general_purpose::STANDARD};
 use hongyan_api_framework::error::ApiError;
-use hongyan_core::model::{Content, ContentError, Message, MessageId, json::parse_content};
+use hongyan_core::{
+    files::link_members,
+    model::{ClassTexts, Content, ContentError, Message, MessageId, json::parse_content},
+};
 use hongyan_interfaces::files::{FileInfo, Picture};
 use hongyan_support::text::shorten;
 use serde_json::{Map, Value, json, value::RawValue};
@@ -18,20 +21,8 @@ const FILE: &str = "RC:FileMsg";
 
 /// Characters of the original's texts that a reply repeats.
 const QUOTED_LENGTH: usize = 200;
-/// The members of the original that a reply repeats besides its text.
-const QUOTED_MEMBERS: [&str; 11] = [
-    "caption",
-    "name",
-    "size",
-    "type",
-    "duration",
-    "title",
-    "poi",
-    "imageUri",
-    "remoteUrl",
-    "sightUrl",
-    "fileUrl",
-];
+/// The members of the original that a reply repeats besides its texts and links.
+const QUOTED_DETAILS: &[&str] = &["size", "type", "duration"];
 /// The videos that browsers play. Others are sent as files.
 const PLAYABLE: [&str; 5] = ["video/mp4", "video/quicktime", "video/webm", "video/ogg", "video/x-m4v"];
 /// Longest extension of a file's name, in characters.
@@ -82,11 +73,13 @@ impl Standard {
 
     /// The same as a reply to the message with this id.
     pub fn quoting(mut self, id: MessageId, original: &Message) -> Self {
-        let is_text = text_member(&original.class) == Some("content");
+        let texts = ClassTexts::of(&original.class);
+        let is_text = texts.body == Some("content");
         let content = parse_content(original.content.json());
 
         let mut quote = Map::new();
-        for name in QUOTED_MEMBERS.into_iter().filter(|_| !is_text) {
+        let quoted = [texts.displayed, texts.searched, link_members(&original.class), QUOTED_DETAILS];
+        for name in if is_text { Vec::new() } else { quoted.concat() } {
             let value = match &content[name] {
                 Value::String(text) => shorten(text, QUOTED_LENGTH).into(),
                 number @ Value::Number(_) => number.clone(),
@@ -112,19 +105,32 @@ fn extension(name: &str) -> String {
     if extension.chars().count() > MAX_EXTENSION { String::new() } else { extension.to_lowercase() }
 }
 
-/// The member of a content that the field `text` sets.
-fn text_member(class: &str) -> Option<&'static str> {
-    match class {
-        TEXT | REPLY | "RC:StreamMsg" => Some("content"),
-        NOTICE => Some("message"),
-        PICTURE | ANIMATION | VIDEO | FILE => Some("caption"),
-        _ => None,
+/// A form of a content that is the same however a language orders its members, and escapes its strings. Numbers
+/// stay as they were written. The depth of `json` must have been [checked].
+pub(super) fn canonical(json: &str) -> serde_json::Result<String> {
+    let json = json.trim();
+    let mut parts = Vec::new();
+    if json.starts_with('{') {
+        for (name, value) in serde_json::from_str::<BTreeMap<String, &RawValue>>(json)? {
+            parts.push(format!("{}:{}", Value::from(name), canonical(value.get())?));
+        }
+        Ok(format!("{{{}}}", parts.join(",")))
+    } else if json.starts_with('[') {
+        for value in serde_json::from_str::<Vec<&RawValue>>(json)? {
+            parts.push(canonical(value.get())?);
+        }
+        Ok(format!("[{}]", parts.join(",")))
+    } else if json.starts_with('"') {
+        Ok(serde_json::from_str::<Value>(json)?.to_string())
+    } else {
+        Ok(json.into())
     }
 }
 
 /// The JSON of a content with another text. `None` if it has this text already.
 pub(super) fn edited(class: &str, content: &Content, text: &str) -> Result<Option<String>, ApiError> {
-    let member = text_member(class)
+    let member = ClassTexts::of(class)
+        .body
         .ok_or_else(|| ApiError::parameter("id", "is a message of a type that has no text to edit"))?;
     if parse_content(content.json())[member] == text {
         return Ok(None);
@@ -163,6 +169,12 @@ mod tests {
     fn an_edit_keeps_the_other_members_as_they_were_written() {
         let json = edit(TEXT, r#"{"content":"a","order":20261226123456789012345}"#, "b").unwrap();
         assert_eq!(json.unwrap(), r#"{"content":"b","order":20261226123456789012345}"#);
+    }
+
+    #[test]
+    fn the_canonical_form_ignores_order_and_escapes_but_no_digit() {
+        let json = canonical(r#" {"b": [{"y": 20261226123456789012345, "x": null}], "a": "\u00e4\/"}"#);
+        assert_eq!(json.unwrap(), r#"{"a":"ä/","b":[{"x":null,"y":20261226123456789012345}]}"#);
     }
 
     #[test]

@@ -5,6 +5,7 @@ use super::{
     place::Place,
 };
 use crate::context::Context;
+use base64::{Engine as _, engine::general_purpose::STANDARD};
 use hongyan_api_framework::{
     call::parameters,
     error::ApiError,
@@ -12,7 +13,7 @@ use hongyan_api_framework::{
     plain::{JsonObject, LongText},
     sending::message_parameters::{Class, MessageContent, StoredUid},
 };
-use hongyan_core::model::{UserKey, class_flags, json};
+use hongyan_core::model::{UserKey, class_flags};
 use hongyan_interfaces::files::{Code, FileId, FileInfo};
 
 parameters! {
@@ -43,6 +44,16 @@ enum Sort<'a> {
     Notice(&'a str),
     File { id: &'a str, caption: Option<&'a str> },
     Custom { class: &'a Class, content: &'a str },
+}
+
+/// What tells a repetition of a draft from another message.
+pub(super) struct Essence {
+    pub sort: &'static str,
+    /// The file or the class.
+    pub name: String,
+    pub text: String,
+    /// The id of the quoted message.
+    pub original: String,
 }
 
 impl Draft {
@@ -92,17 +103,36 @@ impl Draft {
         Ok(if is_markdown { Sort::Markdown(text) } else { Sort::Text(text) })
     }
 
-    /// Texts that are equal for drafts of the same message.
-    pub(super) fn essence(&self) -> Result<[String; 4], ApiError> {
+    /// `max` is `limits.content`.
+    pub(super) fn essence(&self, max: usize) -> Result<Essence, ApiError> {
         let (sort, name, text) = match self.sort()? {
             Sort::Text(text) => ("text", "", text.into()),
             Sort::Markdown(text) => ("markdown", "", text.into()),
             Sort::Notice(text) => ("notice", "", text.into()),
             Sort::File { id, caption } => ("file", id, caption.unwrap_or_default().into()),
-            Sort::Custom { class, content } => ("type", &*class.0, json::compact(content, usize::MAX)),
+            Sort::Custom { class, content } => {
+                content::checked("content", content.into(), max)?;
+                let invalid = |_| ApiError::parameter("content", "is not valid JSON");
+                ("type", &*class.0, content::canonical(content).map_err(invalid)?)
+            }
         };
         let original = self.reply_to.as_ref().map_or_default(|id| id.0.to_string());
-        Ok([sort.into(), name.into(), text, original])
+        Ok(Essence { sort, name: name.into(), text, original })
+    }
+
+    /// The essence with the name and the hash of the file in place of its id, which can differ after another
+    /// upload. `None` without a file.
+    pub(super) async fn essence_by_bytes(
+        &self,
+        context: &Context,
+        from: &UserKey,
+    ) -> Result<Option<Essence>, ApiError> {
+        let Some(id) = &self.file else { return Ok(None) };
+        let file = own_file(context, from, &id.0).await?;
+        let hash = context.services.files.clone().sha256(file.id).await?;
+
+        let name = format!("{}/{}", STANDARD.encode(hash), file.name);
+        Ok(Some(Essence { name, ..self.essence(context.options.max_content)? }))
     }
 
     /// The class and the content of the message.

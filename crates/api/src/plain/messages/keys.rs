@@ -9,13 +9,14 @@
 //!
 //! `msgRandom` of RongCloud's calls needs no record, because a minute of history can be scanned.
 
-use super::place::Place;
+use super::{draft::Essence, place::Place};
 use hongyan_api_framework::sending::repeats::hash;
 use hongyan_core::{
     access::{MAX_ID_AGE, MAX_ID_AHEAD},
+    discussion::unregistered,
     log::{FactKey, Table},
-    model::{MessageId, Timestamp, UserKey},
-    read::records,
+    model::{Kind, MessageId, Timestamp, UserId, UserKey},
+    read::{View, records},
     replica::Refused,
     store::StoreError,
     time::{DAY, HOUR, micros},
@@ -23,18 +24,21 @@ use hongyan_core::{
 use hongyan_hub::{ActionError, Hub, follow};
 use hongyan_support::permits::Permits;
 use serde::{Deserialize, Serialize};
-use std::sync::Arc;
+use std::{slice, sync::Arc};
 use tokio::sync::OwnedSemaphorePermit;
 
 /// Records that the expiry removes at a time.
 const EXPIRY_PAGE: usize = 500;
+/// The feature level from which records are removed. An older node keeps a removal for ever, and would report
+/// a difference when the others have forgotten it.
+const EXPIRY_LEVEL: u32 = 7;
 
 /// The key of one call.
 pub(super) struct Key {
     /// Of the place and the key.
     hash: u128,
-    /// Of the message. It includes the key, so that a text cannot be guessed from it alone.
-    fingerprint: u128,
+    /// Of the sender and the key. Fingerprints include it, so that a text cannot be guessed from them alone.
+    salt: u128,
 }
 
 /// The value of a record: the first call with a key.
@@ -45,7 +49,11 @@ pub(super) struct KeyUse {
     pub cid: MessageId,
     /// The id of the message.
     pub id: MessageId,
-    fingerprint: u128,
+    /// Of the message.
+    pub fingerprint: u128,
+    /// Of a message with a file, by the bytes of that file.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub by_bytes: Option<u128>,
 }
 
 const fn day(time: Timestamp) -> u64 {
@@ -63,13 +71,30 @@ fn prefix(day: u64) -> String {
 }
 
 impl Key {
-    /// `essence` is that of the draft. A removed conversation does not pass its keys on to a new one.
-    pub fn new(place: &Place, key: &str, from: &UserKey, essence: &[String]) -> Self {
-        let message = [key, from.id()].into_iter().chain(essence.iter().map(String::as_str));
-        Self {
-            hash: hash([&place.id.0.to_be_bytes()[..], &place.since.0.to_be_bytes()[..], key.as_bytes()]),
-            fingerprint: hash(message.map(str::as_bytes)),
-        }
+    /// A removed conversation and an erased user pass no keys on to a new one with the same id.
+    pub fn read(view: View<'_>, place: &Place, key: &str, from: &UserKey) -> Result<Self, StoreError> {
+        let erased =
+            |user: &UserKey| view.store.erasure(UserId::of(user)).map(|at| at.unwrap_or(Timestamp::ZERO));
+        // Until the sender is registered again, a repetition must not bring back what was erased.
+        let is_registered = unregistered(view, slice::from_ref(from))?.is_empty();
+        let sender_since = if is_registered { erased(from)? } else { Timestamp::ZERO };
+        let since = if place.kind == Kind::Private { erased(&place.target)? } else { place.since };
+
+        // The target tells the two directions of a private chat apart.
+        let scope: [&[u8]; 5] = [
+            &place.id.0.to_be_bytes(),
+            place.target.id().as_bytes(),
+            &since.0.to_be_bytes(),
+            &sender_since.0.to_be_bytes(),
+            key.as_bytes(),
+        ];
+        Ok(Self { hash: hash(scope), salt: hash([from.id(), key].map(str::as_bytes)) })
+    }
+
+    pub fn fingerprint(&self, essence: &Essence) -> u128 {
+        let Essence { sort, name, text, original } = essence;
+        let salt = self.salt.to_be_bytes();
+        hash([&salt[..], sort.as_bytes(), name.as_bytes(), text.as_bytes(), original.as_bytes()])
     }
 
     fn name(&self, day: u64) -> String {
@@ -79,10 +104,6 @@ impl Key {
     /// The names under which a valid record can be, oldest first.
     fn names(&self, now: Timestamp) -> impl Iterator<Item = String> {
         (first_day(now)..=day(now.plus(MAX_ID_AHEAD))).map(|day| self.name(day))
-    }
-
-    pub const fn is_for_same_message(&self, earlier: &KeyUse) -> bool {
-        self.fingerprint == earlier.fingerprint
     }
 
     /// The first call with this key within the last seven days.
@@ -96,11 +117,10 @@ impl Key {
         Ok(uses.find(|earlier| now.since(earlier.at) <= MAX_ID_AGE))
     }
 
-    /// Records that `from` sends the message with this `cid`.
-    pub async fn record(&self, hub: &Hub, from: &UserKey, cid: MessageId) -> Result<(), Refused> {
-        let at = hub.now();
-        let value = KeyUse { at, cid, id: MessageId::of(from, cid), fingerprint: self.fingerprint };
-        hub.set_record(Table::MESSAGE_KEYS, &UserKey::of_cluster(), &self.name(day(at)), Some(&value)).await
+    /// Records the first call.
+    pub async fn record(&self, hub: &Hub, first: &KeyUse) -> Result<(), Refused> {
+        let name = self.name(day(first.at));
+        hub.set_record(Table::MESSAGE_KEYS, &UserKey::of_cluster(), &name, Some(first)).await
     }
 }
 
@@ -133,7 +153,7 @@ impl Keys {
             let is_first =
                 hub.linked().await.is_some_and(|peers| peers.iter().all(|peer| hub.node() <= *peer));
             let now = hub.now();
-            if is_first && hub.check_clock(now).is_ok() {
+            if is_first && hub.level() >= EXPIRY_LEVEL && hub.check_clock(now).is_ok() {
                 run.finish(&remove_before(hub, first_day(now)).await);
             } else {
                 run.succeed();
@@ -173,7 +193,7 @@ mod tests {
 
     #[test]
     fn a_record_is_found_for_seven_days_and_removed_after_eight() {
-        let key = Key { hash: u128::MAX, fingerprint: 0 };
+        let key = Key { hash: u128::MAX, salt: 0 };
         for hour in 0..24 {
             let written = Timestamp::ZERO.plus(DAY * 20_000 + HOUR * hour);
             let name = key.name(day(written));

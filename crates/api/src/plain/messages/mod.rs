@@ -90,10 +90,12 @@ impl List {
 
 call! {
     /// Replaces the text of a message, or the caption of a file. The file, the quote and the format stay.
+    ///
+    /// Bans, mutes and roles do not stop it. The sender can edit the message again, and replies keep their quotes.
     Edit("api/messages/edit") {
         /// The place.
         place: PlaceFields,
-        /// With `to`, the other user of the private chat. Otherwise, only a message of this user is changed.
+        /// The sender of the message. The call is refused if it is another user. Required with `to`.
         from: Option<UserKey> = "from",
         /// The message.
         id: StoredUid = "id",
@@ -133,7 +135,7 @@ call! {
     Delete("api/messages/delete") {
         /// The place.
         place: PlaceFields,
-        /// With `to`, the other user of the private chat. Otherwise, only a message of this user is deleted.
+        /// The sender of the message. The call is refused if it is another user. Required with `to`.
         from: Option<UserKey> = "from",
         /// The message.
         id: StoredUid = "id",

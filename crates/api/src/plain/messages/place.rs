@@ -117,7 +117,7 @@ impl Place {
         context.await_message(id, || self.stored(context, id)).await
     }
 
-    /// The message that the fields `from` and `id` name. In a private chat, either user can be its sender.
+    /// The message that the fields `from` and `id` name. `from` has to be its sender.
     pub async fn named_message(
         &self,
         context: &Context,
@@ -126,7 +126,7 @@ impl Place {
     ) -> Result<Arc<Item>, ApiError> {
         let item = self.message(context, id).await?.ok_or_else(no_message)?;
         let is_of_other = from.is_some_and(|from| item.concerned().user != UserId::of(from));
-        if is_of_other && self.kind != Kind::Private {
+        if is_of_other {
             return Err(ApiError::not_allowed("from is not the sender of the message."));
         }
         Ok(item)

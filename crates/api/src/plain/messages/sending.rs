@@ -4,7 +4,7 @@
 //! not be a member, and can write where all members are muted, so that the back end can send notices there.
 
 use super::{
-    draft::Draft,
+    draft::{Draft, Essence},
     keys::{Key, KeyUse},
     place::{Place, PlaceFields},
     shown::{self, PlainMessage},
@@ -18,10 +18,10 @@ use hongyan_api_framework::{
 };
 use hongyan_core::{
     account::Account,
-    model::{Flags, Kind, MessageId, Timestamp, UserId, UserKey},
+    model::{Flags, MessageId, Timestamp, UserId, UserKey},
     read::{
         self, View,
-        restrictions::{self, Barriers, Sender},
+        restrictions::{self, Reason},
     },
     replica::Answer,
     store::StoreError,
@@ -53,7 +53,7 @@ call! {
 
 impl SendMessage {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        let essence = self.draft.essence()?;
+        let essence = self.draft.essence(context.options.max_content)?;
         let place = self.place.find(&context, Some(&self.from)).await?;
         let Some(key) = &self.key else {
             let batch = self.admit(&context, &place).await?;
@@ -61,31 +61,57 @@ impl SendMessage {
         };
 
         let keys = &context.services.keys;
-        let key = Key::new(&place, &key.0, &self.from, &essence);
+        let key = {
+            let place = place.clone();
+            let key = key.0.clone();
+            let from = self.from.clone();
+            context.hub.read(move |view| Key::read(view, &place, &key, &from)).await?
+        };
         let _alone = keys.lock(&key).await;
         if let Some(earlier) = key.find(&context.hub).await? {
-            return self.repeat(&context, &place, &key, earlier).await;
+            if !self.is_same(&context, &key, &essence, &earlier).await? {
+                return Err(ApiError::conflict(
+                    "key was used for another message in this place within seven days.",
+                ));
+            }
+            return self.repeat(&context, &place, earlier).await;
         }
 
         // A message that is refused does not use up its key.
         let batch = self.admit(&context, &place).await?;
+        let by_bytes = self.draft.essence_by_bytes(&context, &self.from).await?;
         let cid = context.hub.new_id();
-        key.record(&context.hub, &self.from, cid).await?;
+        let first = KeyUse {
+            at: context.hub.now(),
+            cid,
+            id: MessageId::of(&self.from, cid),
+            fingerprint: key.fingerprint(&essence),
+            by_bytes: by_bytes.map(|essence| key.fingerprint(&essence)),
+        };
+        key.record(&context.hub, &first).await?;
         send(&context, &place, &batch, cid, Attempt::MayRepeat).await
     }
 
-    /// Answers a call whose key was used before.
-    async fn repeat(&self, context: &Context, place: &Place, key: &Key, earlier: KeyUse) -> Outcome {
-        let conflict =
-            || ApiError::conflict("key was used for another message in this place within seven days.");
-        let is_same = key.is_for_same_message(&earlier);
-
-        if let Some(item) = place.stored(context, earlier.id).await? {
-            let has_changed = item.is_blank() || shown::is_edited(&item);
-            return if is_same || has_changed { shown::one(context, item).await } else { Err(conflict()) };
+    /// Whether the call is for the same message as the first one with its key.
+    async fn is_same(
+        &self,
+        context: &Context,
+        key: &Key,
+        essence: &Essence,
+        earlier: &KeyUse,
+    ) -> Result<bool, ApiError> {
+        if key.fingerprint(essence) == earlier.fingerprint {
+            return Ok(true);
         }
-        if !is_same {
-            return Err(conflict());
+        let Some(of_first) = earlier.by_bytes else { return Ok(false) };
+        let by_bytes = self.draft.essence_by_bytes(context, &self.from).await?;
+        Ok(by_bytes.is_some_and(|essence| key.fingerprint(&essence) == of_first))
+    }
+
+    /// Answers a repetition.
+    async fn repeat(&self, context: &Context, place: &Place, earlier: KeyUse) -> Outcome {
+        if let Some(item) = place.stored(context, earlier.id).await? {
+            return shown::one(context, item).await;
         }
 
         let sender = UserId::of(&self.from);
@@ -121,7 +147,7 @@ impl SendMessage {
     }
 }
 
-/// Why the back end cannot write in the name of `from`.
+/// Why the back end cannot write in the name of `from`, in the words of the plain calls.
 fn refusal(
     view: View<'_>,
     place: &Place,
@@ -132,23 +158,22 @@ fn refusal(
         return Ok(Some("from is banned, deactivated or removed."));
     }
 
-    let sender = Sender { user: from, friends_only: false, now };
-    let barriers = Barriers::read(view, sender, place.kind, &place.target)?;
+    let barriers = restrictions::against_back_end(view, from, place.kind, &place.target, now)?;
     if barriers.is_blocked || barriers.blocker.is_some() {
         return Ok(Some("the receiver has blocked from, or is deactivated."));
     }
-
-    let Some(group) = place.group() else {
-        let mute = restrictions::mute_in_all(view, Kind::Private, from, now)?;
-        return Ok(mute.map(|_| "from is muted in private chats."));
-    };
-    if restrictions::ban(view, &group, from.id(), now)?.is_some() {
-        return Ok(Some("from is banned from this place."));
-    }
-    if read::roles::reader_since(view, &group, from.id())?.is_some() {
-        return Ok(Some("from can only read this conversation."));
-    }
-    Ok(read::is_muted_alone(view, &group, from, now)?.then_some("from is muted in this place."))
+    Ok(barriers.restriction.map(|restriction| match restriction.reason {
+        Reason::Banned => "from is banned from this place.",
+        Reason::Reader => "from can only read this conversation.",
+        Reason::Muted => "from is muted in this place.",
+        // These do not hold against a back end.
+        Reason::OutOfScope
+        | Reason::NotMember
+        | Reason::ReadOnly
+        | Reason::NotFriends
+        | Reason::SlowMode
+        | Reason::Limit(_) => "from cannot write in this place.",
+    }))
 }
 
 /// Sends the message, and returns it as it is stored.

@@ -99,7 +99,7 @@ fn describe(item: &Item, files: &[FileInfo]) -> Option<Fields> {
     Some(fields)
 }
 
-pub(super) fn is_edited(item: &Item) -> bool {
+fn is_edited(item: &Item) -> bool {
     item.amended().is_some_and(|amended| amended.edit.is_some())
 }
 
