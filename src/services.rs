@@ -77,11 +77,11 @@ pub struct Services {
 impl Services {
     /// Assembles the services. Nothing runs until [`Self::tasks`].
     pub fn new(config: &Config, hub: &Hub, apps: &SharedApps, calls: PeerCalls) -> anyhow::Result<Arc<Self>> {
-        let files = Files::new(config, hub, apps, &calls)?;
+        let words = Words::new(config, hub, apps);
+        let files = Files::new(config, hub, apps, &calls, words.clone())?;
         let webhooks = Webhooks::new(config, hub, apps, &calls);
         let push = Push::new(config, hub, apps, &calls)?;
         let sign_in = SignIn::new(config, hub, apps, &calls);
-        let words = Words::new(config, hub, apps);
 
         let api = hongyan_api::Services::new(config, hub, apps, &calls, files.clone());
         hongyan_hub::recalls::answer(hub, &calls);

@@ -19,6 +19,9 @@ pub trait WordFilter: Send + Sync {
 
     /// Checks a plain text. Adds what it hides to `masked`.
     fn check_text(&self, app: &str, text: &str, masked: &mut Masked) -> Verdict<String>;
+
+    /// The name of an uploaded file without what the masks find. Masks that refuse only hide here.
+    fn mask_file_name(&self, app: &str, name: String) -> String;
 }
 
 /// The result of a check.

@@ -79,6 +79,7 @@ use disk::Disk;
 use hongyan_config::{Config, FilesConfig};
 use hongyan_core::{files::uses::UseKey, model::NodeId};
 use hongyan_hub::{Hub, ReadQuota, apps::SharedApps, peer_calls::PeerCalls};
+use hongyan_interfaces::words::WordFilter;
 use hongyan_support::permits::Permits;
 use parking_lot::Mutex;
 use std::{collections::BTreeSet, sync::Arc};
@@ -95,6 +96,7 @@ pub struct Files {
     hub: Hub,
     metrics: Arc<metrics::Metrics>,
     apps: SharedApps,
+    words: Arc<dyn WordFilter>,
     calls: PeerCalls,
     disk: Arc<Disk>,
     /// Takes new files if it is set.
@@ -126,7 +128,13 @@ fn read_quota() -> ReadQuota {
 
 impl Files {
     /// Creates the service and answers other nodes. Creates no directory and contacts no bucket.
-    pub fn new(config: &Config, hub: &Hub, apps: &SharedApps, calls: &PeerCalls) -> Result<Arc<Self>> {
+    pub fn new(
+        config: &Config,
+        hub: &Hub,
+        apps: &SharedApps,
+        calls: &PeerCalls,
+        words: Arc<dyn WordFilter>,
+    ) -> Result<Arc<Self>> {
         let disk = Arc::new(Disk::new(config));
         disk.remove_spools();
 
@@ -141,6 +149,7 @@ impl Files {
             hub: hub.with_quota(Arc::new(read_quota())),
             metrics: hub.metrics().add(),
             apps: apps.clone(),
+            words,
             calls: calls.clone(),
             disk,
             bucket: Bucket::new(&config.files)?,
@@ -189,6 +198,11 @@ impl Files {
     pub fn link(&self, id: FileId, base: &str) -> String {
         let base = if self.config.public_url.is_empty() { base } else { &self.config.public_url };
         format!("{}{}", base.trim_end_matches('/'), id.path())
+    }
+
+    /// Checks the name that a client gives to a file, and applies the app's masks, because downloads show it.
+    fn name_from_client(&self, app: &str, name: &str) -> Result<String> {
+        Ok(self.words.mask_file_name(app, content::name(name)?))
     }
 
     fn bucket(&self) -> Result<&Bucket> {

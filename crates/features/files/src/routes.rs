@@ -4,7 +4,7 @@
 //! belong to RongCloud's upload script, which `vendor` answers.
 
 use super::{
-    Code, FileError, FileId, FileInfo, Files, Result, content,
+    Code, FileError, FileId, FileInfo, Files, Result,
     policy::Sender,
     record::{State, Stored},
     source::{self, Source},
@@ -179,9 +179,10 @@ impl Files {
         let (Claims { user, .. }, rights) = self.uploading_caller(request).await?;
         self.check_size(size)?;
         self.check_head(&user, Sender::Client, &head, size)?;
+        let name = self.name_from_client(user.app(), &name)?;
         // The user's abandoned uploads are removed if they keep this one from fitting the daily limit.
         if rights.policy().daily_uploads.is_some() {
-            self.abandon_earlier_attempts(&user, &content::name(&name)?, size).await?;
+            self.abandon_earlier_attempts(&user, &name, size).await?;
             self.make_room(&user, Some(size), rights.policy()).await?;
         }
         // Guests, whose tokens anybody can get, also share a limit per address. The user's own limits are

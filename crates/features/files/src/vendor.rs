@@ -17,7 +17,7 @@
 use super::{
     Code, FileError, Files, Result,
     blocks::{Context, MAX_BLOCKS},
-    content::{self, ESCAPED},
+    content::ESCAPED,
     form,
     policy::Sender,
     routes::{base, collect},
@@ -229,7 +229,7 @@ impl Files {
         request: &Parts,
     ) -> Result<Value> {
         let key = key.filter(|key| !key.is_empty());
-        let name = name.unwrap_or_default();
+        let name = self.name_from_client(owner.app(), &name.unwrap_or_default())?;
         let file = match &key {
             Some(key) => self.store_with_key(owner, key, &name, spool).await?,
             None => self.store(owner, Entrance::Plain, &name, spool).await?,
@@ -257,8 +257,9 @@ impl Files {
     ) -> Result<String> {
         let file = self.file_of_key(user, key).await?;
         let link = self.link(file.id, base);
-        Ok(match name.filter(|name| !name.is_empty() && *name != file.name) {
-            Some(name) => format!("{link}?name={}", utf8_percent_encode(&content::name(name)?, ESCAPED)),
+        let name = name.filter(|name| !name.is_empty()).map(|name| self.name_from_client(user.app(), name));
+        Ok(match name.transpose()?.filter(|name| *name != file.name) {
+            Some(name) => format!("{link}?name={}", utf8_percent_encode(&name, ESCAPED)),
             None => link,
         })
     }
