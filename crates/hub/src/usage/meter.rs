@@ -78,7 +78,14 @@ impl Meter {
                 Body::Amendment(_) if calls::is_end(item) => {
                     self.call_ends.insert(item.id, item.clone());
                 }
-                _ => {}
+                Body::Message(_)
+                | Body::Read(_)
+                | Body::Recall(_)
+                | Body::Fact(..)
+                | Body::Membership(_)
+                | Body::Amendment(_)
+                | Body::Event(_)
+                | Body::Unreadable => {}
             }
         }
     }
