@@ -205,8 +205,7 @@ export class Actions {
     const ids = new Set([...writers, ...(people.group(open)?.users ?? [])]);
     ids.delete(people.me.id);
     const members = [...ids].map((id) => ({ ...people.own(id), name: people.publicName(id, open), alias: people.remark(id) }));
-    const group = people.group(open);
-    if (group?.role !== 'moderate' && !rights.mayMentionAll(group?.hosted)) return members;
+    if (!rights.mayMentionAll(people.group(open))) return members;
     return [{ id: EVERYBODY, name: this.ui.t('mention.all'), portrait: '', symbol: /** @type {const} */ ('people') }, ...members];
   }
 

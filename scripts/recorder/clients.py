@@ -1,8 +1,10 @@
 """A back end and a device, which use the server API and the client protocol."""
 
 import hashlib
+import hmac
 import http.client
 import json
+import secrets
 import socket
 import struct
 import urllib.parse
@@ -32,7 +34,7 @@ def text(words, **more):
 
 class Backend:
     def __init__(self, node, key=KEY, secret=SECRET):
-        self.node = node
+        self.node, self.key, self.secret = node, key, secret
         signature = hashlib.sha1(f"{secret}143141700000000".encode()).hexdigest()
         self.headers = {"App-Key": key, "Nonce": "14314", "Timestamp": "1700000000", "Signature": signature,
                         "Content-Type": "application/x-www-form-urlencoded"}
@@ -48,6 +50,18 @@ class Backend:
         exchange = self.exchange(path, form)
         assert exchange["status"] == 200, exchange
         return exchange["answer"]
+
+    def plain(self, name, **fields):
+        """Makes a plain call that has to succeed. Its proof expires, so it cannot be a recorded exchange."""
+        route, body, now = f"/api/{name}", json.dumps(fields).encode(), self.node.clock.millis()
+        claims = [str(now), str(now + 60_000), secrets.token_hex(16), hashlib.sha256(body).hexdigest()]
+        proof_key = hmac.digest(self.secret.encode(), b"hongyan call proof", "sha256")
+        mac = hmac.digest(proof_key, "\n".join(["POST", route, "", self.key, *claims]).encode(), "sha256").hex()
+
+        headers = {"App-Key": self.key, "Hongyan-Proof": ".".join([*claims, mac]), "Content-Type": "application/json"}
+        status, answer = fetch(self.node.port, "POST", route, body, headers)
+        assert status == 200, (name, answer)
+        return json.loads(answer)
 
 
 class Device:

@@ -3,6 +3,7 @@
 from .clients import BEGINNING, DISCUSSION, GROUP, PRIVATE, ROOM, SYSTEM, Backend, Device, text
 from .level_4 import EDITION_APP, LAST_EVENT
 from .level_5 import PUBLIC_APP
+from .level_7 import ROLES
 from .processes import until
 from .story import administer
 
@@ -183,6 +184,20 @@ def level_6_reads(to, kept):
     to.ask("una", "history", kind=PRIVATE, target="vic")
 
 
+def level_7_reads(to):
+    to.connect("wen", BEGINNING)
+    to.ask("wen", "history", kind=GROUP, target="cleaned")
+
+    for user in ROLES:
+        to.connect(user, BEGINNING)
+        to.ask(user, "groups")
+        for request in "permission", "members", "history":
+            to.ask(user, request, kind=GROUP, target="lesson")
+    # A role and a mask refuse these.
+    to.say("reader", GROUP, "lesson", "only reads")
+    to.say("writer", GROUP, "lesson", "ann@example.com")
+
+
 def api_reads(to):
     calls = [(path, {"userId": user}) for user in ("ann", "bo", "小明", "nobody") for path in (
         "user/info", "user/checkOnline", "user/blacklist/query", "user/group/query")]
@@ -284,8 +299,7 @@ def record(node, kept, receiver):
     if kept.level >= 6:
         level_6_reads(to, kept)
     if kept.level >= 7:
-        to.connect("wen", BEGINNING)
-        to.ask("wen", "history", kind=GROUP, target="cleaned")
+        level_7_reads(to)
     for session in ("lee", "max", "max again"):
         if session in kept.tokens:
             to.connect(session, BEGINNING)

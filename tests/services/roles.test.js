@@ -4,14 +4,23 @@ import assert from 'node:assert/strict';
 import { callPlain } from '../support/server-api.js';
 import { until } from '../support/wait.js';
 import { PUBLIC, Site, group, vendorText } from './support/apps.js';
-import { CALLS, RawCall, device, invitation } from './support/calls.js';
+import { CALLS, RawCall, device, invitation, signals } from './support/calls.js';
 import { received, say, texts } from './support/wire.js';
 
 const site = new Site({ count: 2 });
 
 const LESSON = group('lesson');
 const MEMBERS = { ann: 'write', mum: 'read', tom: 'moderate' };
-const BARE = { id: 'lesson', title: null, text: null, picture: null, link: null, readOnly: false, next: null };
+const BARE = {
+  id: 'lesson',
+  title: null,
+  text: null,
+  picture: null,
+  link: null,
+  readOnly: false,
+  muted: [],
+  next: null,
+};
 
 const plain = (app, name, fields) => callPlain(app.node, name, fields, { app });
 const call = (app, verb, fields) => plain(app, `conversations/${verb}`, { id: 'lesson', ...fields });
@@ -54,7 +63,9 @@ site.test('a refused call changes nothing', {}, async (app) => {
 
   await app.createGroup('club', ['cy']);
   await assert.rejects(call(app, 'put', { id: 'club', members: MEMBERS }), { status: 403 });
-  await call(app, 'remove', { id: 'club' });
+  for (const verb of ['get', 'update', 'remove']) {
+    await assert.rejects(call(app, verb, { id: 'club' }), { status: 409, message: /has not created/ });
+  }
   assert.equal((await app.call('group/user/query', { groupId: 'club' })).users.length, 1);
 });
 
@@ -83,6 +94,15 @@ site.test('list pages through conversations, and remove takes one from its membe
   await app.createGroup('lesson', ['mum']);
   await mum.say(LESSON, 'no longer a reader');
   assert.deepEqual(await texts(mum, LESSON), ['no longer a reader']);
+});
+
+site.test('a node finds the conversation that another one has just created', {}, async (app) => {
+  for (const verb of ['get', 'update', 'remove']) {
+    await call(app, 'put', { id: verb, members: MEMBERS });
+    await call(app.west, verb, { id: verb });
+  }
+  await site.settled();
+  await assert.rejects(call(app, 'get', { id: 'remove' }), { status: 404 });
 });
 
 site.test('a reader gets everything, and writes through no entry point', CALLS, async (app) => {
@@ -157,6 +177,25 @@ site.test('a reader leaves a pair a pair', CALLS, async (app) => {
   assert.equal(await ann.outcome(say(LESSON, 'stopped')), 'blocked');
 });
 
+site.test("a reader who gets a writer's place does not get the call", CALLS, async (app) => {
+  const [ann, tom, mum] = await Promise.all(['ann', 'tom', 'mum'].map((id) => device(app, id, 'phone')));
+  for (const role of [null, 'read']) {
+    const id = `tom-${role}`;
+    await everywhere(app, 'put', { id, members: { ann: 'write', tom: 'write', mum: 'read' } });
+    const running = await RawCall.connect(site, ann, tom, group(id));
+
+    // The caller can get another role.
+    await everywhere(app, 'update', { id, members: { ann: 'moderate' } });
+    await running.take(ann, 'signal');
+
+    await everywhere(app, 'update', { id, members: { tom: role, mum: 'write' } });
+    assert.deepEqual(await running.outcomes(mum, 'signal', 'relay', 'end'), Array(3).fill('not_allowed'));
+    assert.deepEqual(await running.outcomes(ann, 'signal', 'end'), ['call_over', 'ok']);
+  }
+  assert.deepEqual(await signals(mum), []);
+  assert.equal((await signals(tom)).length, 2);
+});
+
 site.test('a reader is notified of messages, but not of calls', CALLS, async (app) => {
   await call(app, 'put', { members: MEMBERS });
   const phone = await app.subscribe(await app.token('mum'));
@@ -198,6 +237,34 @@ site.test(
     }
   },
 );
+
+site.test('the back end sees and ends a mute, and a new moderator has none', {}, async (app) => {
+  await call(app, 'put', { members: { ...MEMBERS, bo: 'write', cy: 'write' } });
+  const [ann, bo, tom] = await app.users('ann', 'bo', 'tom');
+  for (const user of ['ann', 'bo', 'cy']) await tom.ok({ t: 'mute', ...LESSON, user });
+  assert.deepEqual((await call(app, 'put', { members: MEMBERS })).muted, ['ann', 'bo', 'cy']);
+  assert.equal(await ann.outcome(say(LESSON, 'muted')), 'muted');
+
+  assert.deepEqual((await call(app, 'update', { unmute: ['ann', 'unknown'] })).muted, ['bo', 'cy']);
+  await ann.say(LESSON, 'unmuted');
+  assert.deepEqual((await call(app, 'update', { members: { bo: 'moderate' }, unmute: [] })).muted, ['cy']);
+  await bo.say(LESSON, 'promoted');
+
+  await call(app, 'update', { members: { cy: null } });
+  await call(app, 'update', { unmute: ['cy'] });
+  assert.deepEqual((await call(app, 'update', { members: { cy: 'write' } })).muted, []);
+});
+
+site.test('a former reader can be a sender, and an erasure ends the role', {}, async (app) => {
+  await call(app, 'put', { members: { ...MEMBERS, dad: 'read' } });
+  await call(app, 'update', { members: { mum: null } });
+  await plain(app, 'messages/send', { conversation: 'lesson', from: 'mum', text: 'Goodbye' });
+
+  for (const id of ['mum', 'dad']) await plain(app, 'users/erase', { id });
+  await app.call('group/join', { groupId: 'lesson', userId: 'mum' });
+  await call(app, 'update', { members: { dad: 'read' } });
+  assert.deepEqual(await rolesIn(app), { ...MEMBERS, mum: 'write', dad: 'read' });
+});
 
 site.test('joining again gives nobody a right', {}, async (app) => {
   await app.register('mum', 'tom');

@@ -25,15 +25,13 @@ function entry(page, key, icon, open) {
 /** @typedef {import('../view/moderation.js').Offender} Offender */
 
 /**
- * Whether the user is a moderator of a conversation: by a role from the back end, or as `Rights.moderates` says.
+ * `Rights.moderates` for the group of a place.
  * @param {Needs} page
  * @param {{kind: number, target: string}} place
  * @param {string} [other] another user, against whom the moderator also has to be able to act
  */
 function moderates({ store: { rights, people } }, place, other = '') {
-  const group = people.group(keyOf(place.kind, place.target));
-  if (group?.role === 'moderate') return rights.grants('groups') && group.roles?.[other] !== 'moderate';
-  return rights.moderates(place, group?.hosted, other);
+  return rights.moderates(place, people.group(keyOf(place.kind, place.target)), other);
 }
 
 /** Mute and Ban, if the user may impose them. @param {Needs} page @param {Offender} offender @returns {Action[]} */

@@ -2,6 +2,7 @@
 
 import { readRecord } from '../../sdk/js/host/content.js';
 import { duration } from '../format.js';
+import { keyOf } from './conversation.js';
 
 /** @typedef {import('./types.js').Message} Message */
 
@@ -11,6 +12,15 @@ import { duration } from '../format.js';
  * @param {number} now the server's time, ms
  */
 export const recordOf = (m, now) => readRecord(m, { user: m.mine ? m.from : '', now }) ?? undefined;
+
+/**
+ * The message as its record is shown. A member who only reads along has missed no call, and sees what the caller sees.
+ * @param {Message} m
+ * @param {import('./notices.js').Names} people
+ * @returns {Message}
+ */
+export const asShown = (m, people) =>
+  m.call && people.group?.(keyOf(m.kind, m.target))?.role === 'read' ? { ...m, mine: true } : m;
 
 /** Whether it is the record of a call that has given way, because both users have dialled. @param {Message} m */
 export const isCrossed = (m) => recordOf(m, m.time)?.outcome === 'crossed';

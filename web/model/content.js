@@ -3,6 +3,7 @@
  * Pure. It applies the table of classes.js, and adds what a message of any class can have.
  */
 
+import { asShown } from './calls.js';
 import { classOf, oneLine } from './classes.js';
 import { keyOf } from './conversation.js';
 import { attempt, objectOf, readCommon } from './fields.js';
@@ -88,7 +89,7 @@ export function preview(m, t, names, now = Date.now()) {
   if (d.as === 'recalled') return recallLine(m, t, local);
   if (d.as === 'unknown' || !known) return t('unsupported');
 
-  const line = known.line(d, { message: m, t, names: local, now });
+  const line = known.line(d, { message: asShown(m, names), t, names: local, now });
   return d.caption ? `${line} ${oneLine(d.caption)}` : line;
 }
 

@@ -23,7 +23,7 @@ import { KIND } from './conversation.js';
  * @typedef {{as: 'notice', text: string, sender: string}} Notice `sender`: as in `Change`
  *
  * @typedef {import('../language/language.js').Translate} Translate
- * @typedef {{me: {id: string}, name(id: string, key?: string): string}} Names `key`: of the conversation
+ * @typedef {{me: {id: string}, name(id: string, key?: string): string, group?(key: string): {role?: string} | undefined}} Names `key`: of the conversation
  */
 
 /** Names in one notice; the others are counted. */

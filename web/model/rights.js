@@ -11,6 +11,7 @@ import { hasMembers, KIND } from './conversation.js';
 
 /** @typedef {{kind: number, target: string}} Place a conversation, or a message in it */
 /** @typedef {import('../../sdk/js/host/types.js').HostedGroup} HostedGroup */
+/** @typedef {Pick<import('./types.js').Group, 'hosted' | 'role' | 'roles'>} Roles who has which role in a group */
 
 /** What a scope can grant in a chatroom. Each right includes the earlier ones. */
 const ROOM_RIGHTS = ['read', 'write', 'moderate'];
@@ -108,23 +109,25 @@ export class Rights {
     return this.mayJoinGroups && !this.forbids('discussions');
   }
 
-  /** @param {HostedGroup | null | undefined} group */
-  mayMentionAll(group) {
-    return !this.forbids('mention_all') || (group?.role ?? 'member') !== 'member';
+  /** @param {Roles} [group] */
+  mayMentionAll({ hosted, role } = {}) {
+    return !this.forbids('mention_all') || role === 'moderate' || (hosted?.role ?? 'member') !== 'member';
   }
 
   /**
    * Whether the user is a moderator of a conversation.
    *
    * @param {Place} place
-   * @param {HostedGroup | null} [group] its settings, if it is a hosted group
+   * @param {Roles} [group]
    * @param {string} [other] another user, against whom the moderator also has to be able to act
    */
-  moderates({ kind, target }, group, other = '') {
+  moderates({ kind, target }, { hosted, role, roles } = {}, other = '') {
     if (kind === KIND.room) return this.#hasInRoom(target, 'moderate');
-    if (!group || !this.isPublic || !this.grants('groups')) return false;
-    const ownRank = { owner: 2, manager: 1, member: 0 }[group.role];
-    return ownRank > (other ? rankOf(group, other) : 0);
+    if (!this.grants('groups')) return false;
+    if (role === 'moderate') return roles?.[other] !== 'moderate';
+    if (!hosted || !this.isPublic) return false;
+    const ownRank = { owner: 2, manager: 1, member: 0 }[hosted.role];
+    return ownRank > (other ? rankOf(hosted, other) : 0);
   }
 
   /**

@@ -10,6 +10,7 @@ import { referenceTo } from '../model/replies.js';
 import { restoreSnapshot, takeSnapshot } from '../model/snapshot.js';
 import { Store } from '../model/store.js';
 import { watchInvitations } from '../service/invitations.js';
+import { callRecord } from '../view/thread/call-record.js';
 import { settle } from './support/client.js';
 import { textsIn } from './support/texts.js';
 
@@ -41,6 +42,19 @@ test('the line of a record names the call, and an outcome once it is final', () 
   assert.equal(line({ call: { video: true }, expansion: FINISHED }), '[Video call] Duration 1:15');
   assert.equal(line({ expansion: { end: 'declined' } }), '[Voice call] Declined');
   assert.equal(line({ expansion: { end: 'crossed' } }), '[Voice call]');
+});
+
+test('a reader has missed no call, in the list and in the thread', () => {
+  const item = record({ kind: 3, to: 'lesson', target: 'lesson' });
+  const now = () => TIME + 70_000;
+  const shownTo = (role) => {
+    const { people } = new Store();
+    people.setGroup('3:lesson', { role });
+    const body = callRecord({ canCall: () => false }).values({ item }, { ui: { t, now }, people });
+    return [preview(item, t, people, now()), body.fact];
+  };
+  assert.deepEqual(shownTo('read'), ['[Voice call] No answer', 'No answer']);
+  assert.deepEqual(shownTo('moderate'), ['[Voice call] Missed call', 'Missed call']);
 });
 
 test("only the node's mark makes a record, and a reply quotes its text", () => {

@@ -93,11 +93,17 @@ test('functions are withheld by the policy and the scope, and none without them'
   assert.deepEqual(new Rights(scoped({})).withheld, ['new-chat', 'contacts', 'forward', 'files', 'any-file']);
 });
 
-test('only owners and managers mention everyone', () => {
-  const groups = [undefined, club('member'), club('manager')];
+test('only owners, managers and moderators mention everyone', () => {
+  const groups = [
+    undefined,
+    { hosted: club('member') },
+    { role: 'read' },
+    { hosted: club('manager') },
+    { role: 'moderate' },
+  ];
   assert.deepEqual(
     groups.map((group) => new Rights(PUBLIC).mayMentionAll(group)),
-    [false, false, true],
+    [false, false, false, true, true],
   );
   assert.equal(new Rights(null).mayMentionAll(undefined), true);
 });

@@ -17,7 +17,7 @@ export function subjectField(model, group, part = 'title') {
   });
 }
 
-/** The fact that the account has the role `read`. It outlasts a leave and an erasure. */
+/** The fact that the account has the role `read`. It outlasts a leave. */
 export const onlyReads = (model, account, group) => model.fact('only reads', account, group);
 
 /** Whether a group has a subject: as `node` knows it now, or without a node in the end. */

@@ -15,7 +15,7 @@ import { withDevice } from './messages.js';
 import { write } from './writing.js';
 
 /** The facts about a user that an erasure resets. Bans, removals, mutes and the blocks of others stay. */
-const PERSONAL = ['blocks', 'has a white list', 'lists', 'level', 'member', 'registered', 'report'];
+const PERSONAL = ['blocks', 'has a white list', 'lists', 'level', 'member', 'only reads', 'registered', 'report'];
 
 /** Registers the account, and gives it one more token, unless it may be removed. */
 export async function issueToken(step, account) {

@@ -2,7 +2,7 @@
 
 use crate::common::{TestNode, user};
 use hongyan_core::{
-    log::{Body, FactKey, FactValue, GroupKey, GroupSetting, Item, MemberSetting},
+    log::{Body, FactKey, FactValue, GroupKey, GroupSetting, Item, MemberSetting, Table},
     model::{Kind, UserId, UserKey},
     read,
     store::index::is_placeholder,
@@ -46,6 +46,12 @@ pub async fn check(node: &TestNode, is_first_release: bool) {
     let has_level_2 = kinds.contains("Amendment") || kinds.contains("Placeholder");
     for expected in LEVEL_2.split(' ').filter(|_| has_level_2) {
         assert!(kinds.contains(expected), "no {expected} in {kinds:?}");
+    }
+    // The keys of messages and the figures of usage came with the roles. No answer shows them after years.
+    for table in [Table::MESSAGE_KEYS, Table::USAGE].into_iter().filter(|_| kinds.contains("Member(Role)")) {
+        let is_of_table =
+            |item: &Item| matches!(&item.body, Body::Fact(FactKey::Record(of, ..), _) if *of == table);
+        assert!(log.iter().any(|(_, item)| is_of_table(item)), "no record of {table:?}");
     }
     let series: BTreeSet<_> =
         log.iter().map(|(_, item)| (item.id.series.node, item.id.series.epoch)).collect();

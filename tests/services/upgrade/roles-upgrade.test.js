@@ -14,7 +14,7 @@ test('readers and moderators wait for the last node, and writers do not', { skip
 
   await put({ ann: 'write' });
   for (const role of ['read', 'moderate']) {
-    await assert.rejects(put({ bo: 'write', mum: role }), { status: 409, message: /feature level 7/ });
+    await assert.rejects(put({ bo: 'write', mum: role }), { status: 409, message: /runs an older version/ });
   }
   assert.deepEqual((await put({})).members, { ann: 'write' });
   await settled(east, west);

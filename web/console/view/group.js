@@ -11,7 +11,7 @@ import { localTable, pagedTable } from '../parts/pages.js';
 import { groupMuteButton, offeringDeletion, penaltyBadges } from '../parts/penalties.js';
 import { fullName, penaltyFields, secondsIn, userField, userLink } from '../parts/people.js';
 import { membersField } from './groups.js';
-import { groupButtons, hostedFacts, permissionsCard, roleButtons, roleCells, textsCard } from './hosted.js';
+import { groupButtons, hostedFacts, permissionsCard, roleButtons, textsCard } from './hosted.js';
 
 /** @typedef {import('../types.js').View} View */
 
@@ -26,7 +26,7 @@ export async function groupView(view) {
       after === undefined ? firstPage : await view.call('groups.show', { group: group.id, after });
     return { rows: members, next };
   }
-  const roleColumns = hosted ? [t('hosted.role'), t('hosted.nickname')] : [];
+  const roleColumns = [...(hosted || subject ? [t('hosted.role')] : []), ...(hosted ? [t('hosted.nickname')] : [])];
   const members = await pagedTable(load, {
     columns: [t('column.person'), t('column.user'), ...roleColumns, t('column.state'), t('column.joined'), ''],
     cells: (member) => memberCells(view, group.id, member, Boolean(hosted)),
@@ -117,6 +117,12 @@ function outsidersCard(view, group, isHosted, outsiders) {
   return card(t('outsiders'), hint(t('outsiders.text')), actions(mute, isHosted && remove), list);
 }
 
+/** The usual role has no badge. @param {string} role */
+function roleCell(role) {
+  const name = term('member.role', role);
+  return role === 'member' || role === 'write' ? name : badge('plain', name);
+}
+
 /** @param {View} view @param {string} group @param {import('../types.js').Member} member @param {boolean} isHosted */
 function memberCells(view, group, member, isHosted) {
   const { id: user, mutedUntil } = member;
@@ -137,11 +143,12 @@ function memberCells(view, group, member, isHosted) {
     member.isRemoved && badge('plain', t('user.removed')),
     ...penaltyBadges({ muted: isMuted ? mutedUntil : null }),
   ];
-  const buttons = actions(roleButtons(view, group, member), mute, remove);
+  const buttons = actions(isHosted && roleButtons(view, group, member), mute, remove);
   return [
     userLink(view, user, member.name),
     code(user),
-    ...(isHosted ? roleCells(member) : []),
+    ...(member.role ? [roleCell(member.role)] : []),
+    ...(isHosted ? [member.nickname && bdi(member.nickname)] : []),
     state,
     time(member.joined),
     buttons,

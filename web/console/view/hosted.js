@@ -7,7 +7,7 @@
 import { t, term } from '../language.js';
 import { written } from '../parts/content.js';
 import { operation, toast } from '../parts/dialog.js';
-import { actions, badge, bdi, card, code, facts, hint, time } from '../parts/layout.js';
+import { actions, card, code, facts, hint, time } from '../parts/layout.js';
 import { fullName, userField, userLink } from '../parts/people.js';
 
 /** @typedef {import('../types.js').View} View */
@@ -105,17 +105,10 @@ export function permissionsCard({ permissions }) {
   );
 }
 
-/** The cells with the role and the nickname. @param {Member} member */
-export function roleCells({ role, nickname }) {
-  const name = role && term('member.role', role);
-  return [name && role !== 'member' ? badge('plain', name) : name, nickname && bdi(nickname)];
-}
-
 /** The buttons that change a member's role. @param {View} view @param {string} group @param {Member} member */
 export function roleButtons(view, group, member) {
   const { id: user, role, isRemoved } = member;
-  // Members have a role only in a hosted group.
-  if (!role || role === 'owner') return [];
+  if (role === 'owner') return [];
 
   const common = { target: fullName(member), isInRow: true };
   const transfer = !isRemoved && operation(view, 'groups.transfer', { ...common, request: () => ({ group, user }) });

@@ -2,8 +2,7 @@
  * The body of a call's record.
  */
 
-import { outcomeText, recordOf, titleKey } from '../../model/calls.js';
-import { keyOf } from '../../model/conversation.js';
+import { asShown, outcomeText, recordOf, titleKey } from '../../model/calls.js';
 import { CAMERA, PHONE } from '../call/icons.js';
 import { attachmentParts } from '../media/attachment-card.js';
 import { h } from '../dom.js';
@@ -14,9 +13,7 @@ import { h } from '../dom.js';
  */
 export const callRecord = ({ canCall, call }) => ({
   values({ item }, { ui: { t, now }, people }) {
-    // A member who only reads along has missed no call, and sees the outcome for the caller.
-    const isReader = people.group(keyOf(item.kind, item.target))?.role === 'read';
-    const record = recordOf(isReader ? { ...item, mine: true } : item, now());
+    const record = recordOf(asShown(item, people), now());
     if (!record) return null;
 
     const { isVideo, outcome } = record;

@@ -14,7 +14,7 @@
 use super::listing;
 use hongyan_core::{
     contacts::{Rules, groups as hosted},
-    log::{Amend, FactKey, FactValue, GroupKey, GroupSetting, Table},
+    log::{Amend, FactKey, FactValue, GroupKey, GroupSetting, MemberSetting, Table},
     model::{Conversation, MessageId, Timestamp, UserId, UserKey},
     read::{self, View, names, records},
     replica::{Refused, Request},
@@ -56,6 +56,19 @@ fn personal_facts(view: View<'_>, user: &UserKey) -> StoreResult<Vec<FactKey>> {
     Ok(keys)
 }
 
+/// The facts that give a user roles in these groups.
+fn role_facts(view: View<'_>, user: &UserKey, groups: &[GroupOf]) -> StoreResult<Vec<FactKey>> {
+    let key = |of: &GroupOf| {
+        let group = GroupKey::new(of.kind, user.sibling(&of.group).ok()?);
+        Some(FactKey::Member(MemberSetting::Role, group, user.id().into()))
+    };
+    let keys: Vec<_> = groups.iter().filter_map(key).collect();
+    let facts = view.store.facts_of(&keys)?;
+
+    let with_facts = keys.into_iter().zip(facts);
+    Ok(with_facts.filter_map(|(key, fact)| fact?.value.map(|_| key)).collect())
+}
+
 /// What the store has about a user, and the erasure does not hide.
 struct Traces {
     /// The groups that have their names from the user, and the times of these names.
@@ -63,12 +76,14 @@ struct Traces {
     /// The user's authorships, and their times.
     authorships: Vec<(FactKey, Timestamp)>,
     facts: Vec<FactKey>,
+    roles: Vec<FactKey>,
     groups: Vec<GroupOf>,
     conversations: Vec<Conversation>,
 }
 
 impl Traces {
     fn read(view: View<'_>, user: &UserKey) -> StoreResult<Self> {
+        let groups = view.store.groups(user, usize::MAX)?;
         Ok(Self {
             named_groups: names::named_by(view, user, Timestamp::MAX)?,
             authorships: records::of::<IgnoredAny>(view, Table::GROUP_NAMES, user)?
@@ -76,7 +91,8 @@ impl Traces {
                 .map(|record| (FactKey::Record(Table::GROUP_NAMES, record.owner, record.name), record.at))
                 .collect(),
             facts: personal_facts(view, user)?,
-            groups: view.store.groups(user, usize::MAX)?,
+            roles: role_facts(view, user, &groups)?,
+            groups,
             conversations: read::all_summaries(view, user)?,
         })
     }
@@ -136,6 +152,8 @@ impl Erasure {
         self.withdraw(traces.authorships).await?;
         self.remove_facts(traces.facts).await?;
         self.leave_and_clear(user, traces.groups, traces.conversations).await?;
+        // After the leaves, because a member without a role can write.
+        self.remove_facts(traces.roles).await?;
 
         self.files.delete_all_of(user).await.map_err(|error| {
             tracing::error!(%error, "cannot delete the files of an erased user. Erase the user again");
