@@ -7,7 +7,7 @@ import { ulid } from '../../sdk/js/ulid.js';
 import { Endpoint } from '../services/support/console.js';
 import { apiUpload } from '../services/support/files.js';
 import { open } from '../support/frame-client.js';
-import { publishText } from '../support/server-api.js';
+import { callPlain, publishText } from '../support/server-api.js';
 import { launch } from './support/browser.js';
 import { Admin, Demo } from './support/console.js';
 import { it } from './support/it.js';
@@ -171,15 +171,20 @@ describe('the console', () => {
     await admin.page.getByRole('img', { name: 'Messages: none in this month.' }).waitFor();
   });
 
-  it('a group shows its subject as text', async () => {
+  it('a group shows its subject as text, and the roles of its members', async () => {
     const subject = { title: 'Road bike', text: '<b>Almost</b> new', link: 'https://shop.example/7' };
     await demo.server.api('group/prepare', { groupId: 'bike', userId: 'p30', ...subject });
+    const { origin, key, secret } = demo.server;
+    const members = { p31: 'read', p32: 'moderate' };
+    await callPlain({ url: origin }, 'conversations/update', { id: 'bike', members }, { app: { key, secret } });
     await admin.open('Groups');
     await admin.press('Road bike');
     await admin.sees(subject.text);
     await admin.sees(subject.link);
     assert.equal(await admin.page.locator('a[href*="shop.example"]').count(), 0);
-    assert.equal(await admin.page.getByRole('button', { name: 'Choose an owner' }).count(), 0);
+    for (const name of [/p30 Member/, /p31 Reader/, /p32 Moderator/])
+      await admin.page.getByRole('row', { name }).waitFor();
+    assert.equal(await admin.page.getByRole('button', { name: /Choose an owner|Make (owner|manager)/ }).count(), 0);
     await admin.inspect('console-subject');
   });
 
