@@ -23,7 +23,7 @@ use hongyan_core::{
     },
     store::StoreError,
 };
-use hongyan_hub::{Initiator, Intent, Preparation, Prepared, SubjectChange};
+use hongyan_hub::{Initiator, Intent, Preparation, SubjectChange};
 use serde_json::Value;
 use std::sync::Arc;
 
