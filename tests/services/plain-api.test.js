@@ -2,10 +2,15 @@
 
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
+import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
+import { request } from 'node:http';
+import { json } from 'node:stream/consumers';
 import { promisify } from 'node:util';
+import { Backend } from '../../sdk/js/server/index.js';
 import { callPlain } from '../support/server-api.js';
 import { proofHeaders, signedHeaders } from '../support/signing.js';
+import { until } from '../support/wait.js';
 import { Site, room } from './support/apps.js';
 import { say } from './support/wire.js';
 
@@ -29,7 +34,7 @@ function assertUnauthorized({ status, error, message }, reason) {
   assert.match(message, reason);
 }
 
-site.test('a proof works once, for one request, for five minutes', [{}, {}], async (app, twin) => {
+site.test('a proof works once, for one request, until its end', [{}, {}], async (app, twin) => {
   const headers = proofHeaders(app, PUT);
   assertUnauthorized(await post(app, { ...PUT, route: '/api/users/ban' }, headers), /is wrong/);
   assertUnauthorized(await post(app, { ...PUT, route: `${PUT.route}?a=b` }, headers), /is wrong/);
@@ -40,17 +45,49 @@ site.test('a proof works once, for one request, for five minutes', [{}, {}], asy
   assertUnauthorized(await post(app, { ...PUT, body: '{"id":"bo"}' }, proofHeaders(app, PUT)), /another body/);
   await app.backend.refused('user/info', { userId: 'bo' }, /not registered/);
 
-  const signedAt = (minutes) => post(app, PUT, proofHeaders(app, { ...PUT, time: Date.now() + minutes * MINUTE }));
-  assertUnauthorized(await signedAt(-6), /clock/);
-  assertUnauthorized(await signedAt(60), /clock/);
-  assert.equal((await signedAt(-1)).status, 200);
+  const now = Date.now();
+  const validFor = (from, to) =>
+    post(app, PUT, proofHeaders(app, { ...PUT, time: now + from * MINUTE, until: now + to * MINUTE }));
+  assertUnauthorized(await validFor(0, 6), /more than 5 minutes/);
+  assertUnauthorized(await validFor(2, 3), /in the future/);
+  const expired = await validFor(-2, -1);
+  assertUnauthorized(expired, /has expired/);
+  assert.ok(expired.nodeTime >= now && expired.nodeTime <= Date.now());
+  assert.equal((await validFor(-1, 3)).status, 200);
+});
+
+site.test('a call does not begin if its body arrives after the end of its proof', {}, async (app) => {
+  const end = Date.now() + 300;
+  const late = request(app.node.url + PUT.route, {
+    method: 'POST',
+    headers: proofHeaders(app, { ...PUT, until: end }),
+  });
+  late.flushHeaders();
+  const response = once(late, 'response');
+  await until(() => Date.now() > end, 'the end of the proof');
+  late.end(PUT.body);
+
+  assert.match((await json((await response)[0])).message, /has expired/);
+  await app.backend.refused('user/info', { userId: 'ann' }, /not registered/);
+});
+
+site.test('a user who restricts a call cannot be missing by accident', {}, async (app) => {
+  const backend = new Backend({ url: app.node.url, key: app.key, secret: app.secret });
+  await assert.rejects(backend.conversations.list({ user: null }), { kind: 'invalid', reason: 'user cannot be null.' });
+  await assert.rejects(backend.messages.list({ room: 'a', from: null }), { reason: 'from cannot be null.' });
+  await assert.rejects(backend.conversations.list({ user: undefined }), /user cannot be undefined/);
+  await assert.rejects(backend.messages.delete({ room: 'a', id: 'b', from: undefined }), /from cannot be undefined/);
+  assert.deepEqual(await backend.conversations.list({ after: null, limit: undefined }), {
+    conversations: [],
+    next: null,
+  });
 });
 
 site.test("RongCloud's calls accept the proof, and plain calls nothing else", {}, async (app) => {
-  const request = { route: '/user/getToken.json', body: 'userId=ann&name=Ann' };
-  const headers = proofHeaders(app, request);
-  assert.equal((await post(app, request, headers)).code, 200);
-  assert.equal((await post(app, request, headers)).code, 1004);
+  const call = { route: '/user/getToken.json', body: 'userId=ann&name=Ann' };
+  const headers = proofHeaders(app, call);
+  assert.equal((await post(app, call, headers)).code, 200);
+  assert.equal((await post(app, call, headers)).code, 1004);
 
   assertUnauthorized(await post(app, PUT, signedHeaders(app)), /Hongyan-Proof is missing/);
   assertUnauthorized(await post(app, PUT, { 'App-Key': app.key, 'Hongyan-Proof': await app.sign('ann') }), /is not/);
@@ -87,7 +124,7 @@ site.test('a file that differs from its proof is not stored', {}, async (app) =>
 
 site.test("the manual's script makes a call", {}, async (app) => {
   const [, script] = readFileSync(new URL('../../docs/api.md', import.meta.url), 'utf8').match(/```sh\n(url=.*?)```/s);
-  const env = { PATH: process.env.PATH, HONGYAN_URL: app.node.url, HONGYAN_KEY: app.key, HONGYAN_SECRET: app.secret };
+  const env = { PATH: process.env.PATH, HY_URL: app.node.url, HY_KEY: app.key, HY_SECRET: app.secret };
   const { stdout } = await promisify(execFile)('sh', ['-ec', script], { env });
   assert.deepEqual(JSON.parse(stdout), { ...ANN, name: 'Ann' });
 });

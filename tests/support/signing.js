@@ -46,10 +46,11 @@ export function signedHeaderLines(app, values) {
  * The headers that prove one request to the server API.
  *
  * @param {App} app
- * @param {{route: string, query?: string, body?: string | Uint8Array, time?: number}} request a POST request
+ * @param {{route: string, query?: string, body?: string | Uint8Array, time?: number, until?: number}} request
+ *   a POST request
  */
-export function proofHeaders({ key, secret }, { route, query = '', body = '', time = Date.now() }) {
-  const parts = [time, randomUUID(), createHash('sha256').update(body).digest('hex')];
+export function proofHeaders({ key, secret }, { route, query = '', body = '', time = Date.now(), until }) {
+  const parts = [time, until ?? time + 300_000, randomUUID(), createHash('sha256').update(body).digest('hex')];
   const proofKey = createHmac('sha256', secret).update('hongyan call proof').digest();
   const mac = createHmac('sha256', proofKey).update(['POST', route, query, key, ...parts].join('\n'));
   return { 'App-Key': key, 'Hongyan-Proof': [...parts, mac.digest('hex')].join('.') };

@@ -288,7 +288,7 @@ pub struct Context {
     pub base: hongyan_config::BaseUrl,
     /// The app that calls.
     pub app: App,
-    /// The time of the proof, or the header `Timestamp`. Some back ends set that only once, when they start.
+    /// The header `Timestamp`, by the back end's own clock. Some back ends set it only once, when they start.
     pub signed_at: Option<hongyan_core::model::Timestamp>,
     /// Recent calls with the parameter `msgRandom`, by which a repeated call is recognised.
     pub repeats: Arc<Repeats>,

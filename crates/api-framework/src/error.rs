@@ -2,7 +2,12 @@
 
 mod kind;
 
-use hongyan_core::{contacts::Why, model::BadId, replica::Refused, store::StoreError};
+use hongyan_core::{
+    contacts::Why,
+    model::{BadId, Timestamp},
+    replica::Refused,
+    store::StoreError,
+};
 use hongyan_hub::ActionError;
 pub use kind::Kind;
 
@@ -134,13 +139,15 @@ pub struct ApiError {
     pub kind: Kind,
     /// For people: which parameter is wrong, and why.
     pub message: String,
+    /// The node's clock, if a proof was refused for its time.
+    pub node_time: Option<Timestamp>,
 }
 
 impl ApiError {
     /// An error.
     #[must_use]
     pub fn new(code: Code, message: impl Into<String>) -> Self {
-        Self { code, kind: Kind::of_code(code), message: message.into() }
+        Self { code, kind: Kind::of_code(code), message: message.into(), node_time: None }
     }
 
     /// The same error, with another kind for plain calls.

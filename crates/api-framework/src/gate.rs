@@ -4,7 +4,7 @@ use super::{
     Options, auth,
     call::Call,
     error::{ApiError, Code},
-    proof::{self, BodyHash, Proof, UsedProofs},
+    proof::{self, BodyHash, Proof, UsedProofs, Validity},
     rate::Rates,
 };
 use axum::http::request::Parts;
@@ -36,8 +36,8 @@ pub(super) struct Gate {
 /// What the headers of a request have shown.
 pub(super) struct Admitted {
     pub app: App,
-    /// When the request was signed, by the clock of the back end.
-    pub signed_at: Option<Timestamp>,
+    /// When the call can begin. RongCloud's signature has no such limit.
+    pub validity: Option<Validity>,
     /// The hash that the body must have. RongCloud's signature has none.
     pub body: Option<BodyHash>,
 }
@@ -77,12 +77,12 @@ impl Gate {
                 let app = proof.admit(request, &apps, now)?;
                 auth::check_enabled(app)?;
                 self.used_proofs.record(&app.key, &proof, now)?;
-                Ok(Admitted { app: app.clone(), signed_at: Some(proof.time), body: Some(proof.body) })
+                Ok(Admitted { app: app.clone(), validity: Some(proof.validity), body: Some(proof.body) })
             }
             None if call.is_plain() => Err(proof::missing()),
             None => {
                 let app = auth::admit(&request.headers, &apps, now, self.timestamp_skew)?;
-                Ok(Admitted { app: app.clone(), signed_at: auth::signed_at(&request.headers), body: None })
+                Ok(Admitted { app: app.clone(), validity: None, body: None })
             }
         }
     }

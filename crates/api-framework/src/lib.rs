@@ -51,7 +51,11 @@ use futures_util::future::BoxFuture;
 use gate::{Admitted, Gate};
 use hongyan_config::{ApiConfig, Config, TokenConfig, contacts::Mode};
 use hongyan_core::{replica::Refused, time::DAY};
-use hongyan_hub::{Hub, apps::SharedApps, refusals::Refusals};
+use hongyan_hub::{
+    Hub,
+    apps::{App, SharedApps},
+    refusals::Refusals,
+};
 use http_body_util::BodyExt as _;
 use params::Params;
 use parking_lot::Mutex;
@@ -234,7 +238,11 @@ impl Api {
         {
             hash.check(&bytes)?;
         }
-        let run = prepare(call, Context { unread, ..self.context(parts, admitted) }, parts, &bytes)?;
+        // The back end may have given up while the body arrived, and made newer calls that this one would undo.
+        if let Some(validity) = admitted.validity {
+            validity.check(self.hub.now())?;
+        }
+        let run = prepare(call, Context { unread, ..self.context(parts, admitted.app) }, parts, &bytes)?;
         drop(bytes);
 
         if !self.hub.is_ready() {
@@ -260,14 +268,14 @@ impl Api {
         Ok((call, self.gate.admit(call, parts, self.hub.now())?))
     }
 
-    fn context(&self, parts: &Parts, Admitted { app, signed_at, .. }: Admitted) -> Context {
+    fn context(&self, parts: &Parts, app: App) -> Context {
         Context {
             hub: self.hub.with_quota(self.gate.read_quota(&app)),
             refusals: self.refusals.clone(),
             base: hongyan_http_server::public::Caller::of(&parts.extensions).base,
             options: self.options.clone(),
             app,
-            signed_at,
+            signed_at: auth::signed_at(&parts.headers),
             repeats: self.repeats.clone(),
             unread: None,
         }

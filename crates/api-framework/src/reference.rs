@@ -116,7 +116,7 @@ pub fn page(reference: &Reference, root: &str) -> String {
          <link rel=\"icon\" href=\"{root}logo.svg\"><link rel=\"stylesheet\" href=\"{root}docs.css\">\
          </head><body>",
     );
-    let (plain, compatible) = dialects(&reference.calls);
+    let (plain, compatible) = reference.calls.dialects();
     navigation(&mut out, plain, compatible);
 
     out.push_str("<main id=\"top\"><h1>Server API</h1>");
@@ -135,12 +135,6 @@ pub fn page(reference: &Reference, root: &str) -> String {
     sections(&mut out, compatible);
     out.push_str("</main></body></html>");
     out
-}
-
-/// The subjects of the plain calls, and those of RongCloud's.
-fn dialects(calls: &Calls) -> (&[Subject], &[Subject]) {
-    let all = calls.subjects();
-    all.split_at(all.partition_point(|(_, calls)| calls.iter().any(Call::is_plain)))
 }
 
 /// The links to all sections.

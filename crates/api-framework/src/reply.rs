@@ -82,7 +82,8 @@ impl From<Fields> for Value {
 /// Encodes the response to a call of `path`.
 #[must_use]
 pub fn respond(format: Format, path: &str, outcome: Result<Fields, ApiError>) -> Response {
-    let (status, fields, written) = match outcome {
+    let node_time = outcome.as_ref().err().and_then(|error| error.node_time);
+    let (status, mut fields, written) = match outcome {
         Ok(fields) if format == Format::Plain => (200, fields.values, fields.written),
         Err(ApiError { kind, message, .. }) if format == Format::Plain => {
             (kind.status(), vec![("error", kind.name().into()), ("message", message.into())], None)
@@ -99,6 +100,8 @@ pub fn respond(format: Format, path: &str, outcome: Result<Fields, ApiError>) ->
             (status, all, None)
         }
     };
+    fields.extend(node_time.map(|time| ("nodeTime", time.millis().into())));
+
     let (media, body) = match format {
         Format::Plain | Format::Json => ("application/json; charset=utf-8", json(&fields, written)),
         Format::Xml => ("text/xml; charset=utf-8", xml(&fields)),

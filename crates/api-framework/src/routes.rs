@@ -1,6 +1,7 @@
 //! The calls of a node, and which of them a path selects.
 
 use super::{call::Call, reply::Format};
+use hongyan_http_server::public::is_plain_call;
 use std::{borrow::Cow, collections::HashMap};
 
 /// Calls of one dialect that belong together, and their heading in the reference.
@@ -20,7 +21,9 @@ pub fn route(path: &str) -> String {
 
 /// All calls of a node.
 pub struct Calls {
+    /// Those of plain calls come first.
     subjects: Vec<Subject>,
+    plain_subjects: usize,
     by_path: HashMap<&'static str, Call>,
 }
 
@@ -28,18 +31,31 @@ impl Calls {
     /// The reference lists the subjects in this order, but those of plain calls first.
     ///
     /// # Panics
-    /// If two calls have the same path.
+    /// If two calls have the same path, or the HTTP server would take a plain call for a sub-path.
     #[must_use]
-    pub fn new(mut subjects: Vec<Subject>) -> Self {
-        subjects.sort_by_key(|(_, calls)| !calls.iter().any(Call::is_plain));
+    pub fn new(subjects: Vec<Subject>) -> Self {
+        let (mut subjects, compatible): (Vec<_>, Vec<_>) =
+            subjects.into_iter().partition(|(_, calls)| calls.iter().any(Call::is_plain));
+        let plain_subjects = subjects.len();
+        subjects.extend(compatible);
 
         let mut by_path = HashMap::new();
         for call in subjects.iter().flat_map(|(_, calls)| calls) {
             for path in call.paths {
+                assert_eq!(
+                    is_plain(path),
+                    is_plain_call(&route(path)),
+                    "is_plain_call lacks the noun of {path}"
+                );
                 assert!(by_path.insert(*path, call.clone()).is_none(), "two calls have the path {path}");
             }
         }
-        Self { subjects, by_path }
+        Self { subjects, plain_subjects, by_path }
+    }
+
+    /// The subjects of the plain calls, and those of RongCloud's.
+    pub(super) fn dialects(&self) -> (&[Subject], &[Subject]) {
+        self.subjects.split_at(self.plain_subjects)
     }
 
     /// All calls, by subject.

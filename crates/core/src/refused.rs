@@ -8,7 +8,6 @@ use std::{sync::Arc, time::Duration};
 
 /// Why a request was refused. Nothing has been stored.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum Refused {
     /// The receiver has blocked the sender.
     #[error("{to} has blocked the sender")]

@@ -15,7 +15,15 @@ import { verifyWebhook } from './webhook.js';
  * @property {number} [timeout] How long each attempt of a call may take, in milliseconds. Default: 10,000.
  */
 
-/** @typedef {{url: string, key: string, secret: string, timeout: number}} App */
+/**
+ * @typedef {object} App
+ * @property {string} url
+ * @property {string} key
+ * @property {string} secret
+ * @property {number} timeout
+ * @property {number} clockOffset How far the node's clock is ahead, in milliseconds.
+ * @property {Map<string, number>} earliestIat By user id, after a recent revocation. In seconds.
+ */
 
 /** Acts for one app: makes tokens, calls the server API and verifies webhooks. */
 export class Backend {
@@ -39,7 +47,7 @@ export class Backend {
     if (!/^https?:\/\/[^/]/.test(url)) throw new TypeError('The url must begin with http:// or https://.');
     if (!(timeout > 0)) throw new TypeError('The timeout must be more than 0.');
 
-    this.#app = { url: url.replace(/\/+$/, ''), key, secret, timeout };
+    this.#app = { url: url.replace(/\/+$/, ''), key, secret, timeout, clockOffset: 0, earliestIat: new Map() };
     this.#api = new PlainApi(this.#app);
 
     /** @readonly */

@@ -1,11 +1,9 @@
 /** RongCloud's calls. Such a call is never repeated, because a failed one may have had an effect. */
 
 import { CallError } from './call-error.js';
-import { fileRequest, jsonRequest, notFromNode, oldNode, post } from './request.js';
+import { fileRequest, jsonRequest, notFromNode, post } from './request.js';
 
 const SUCCESS = 200;
-/** What a node before 0.7 answers to a proof. */
-const NEEDS_OLD_SIGNATURE = 'the header nonce is missing or empty.';
 
 /**
  * @param {import('./backend.js').App} app
@@ -28,6 +26,5 @@ export async function callApi(app, path, fields, file) {
 
   if (!answer || !Number.isInteger(answer.code)) throw notFromNode(path, status);
   if (answer.code === SUCCESS) return answer;
-  if (answer.errorMessage === NEEDS_OLD_SIGNATURE) throw oldNode(path, answer.code);
   throw new CallError(path, answer.code, String(answer.errorMessage ?? ''));
 }

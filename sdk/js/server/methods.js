@@ -52,7 +52,7 @@ export class Users {
    * @param {T.Id} id
    */
   async signOut(id) {
-    await this.#api.send('users/signOut', { id });
+    await this.#api.revoke('users/signOut', id);
   }
 
   /**
@@ -61,7 +61,7 @@ export class Users {
    * @param {T.Id} id
    */
   async erase(id) {
-    await this.#api.send('users/erase', { id });
+    await this.#api.revoke('users/erase', id);
   }
 
   /**

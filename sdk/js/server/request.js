@@ -5,6 +5,8 @@ import { CallError } from './call-error.js';
 import { prove } from './proof.js';
 
 export const NO_ANSWER = 0;
+const UNAUTHORIZED = 401;
+const MAX_PROOF_LIFETIME_MS = 300_000;
 
 /**
  * @typedef {object} Request
@@ -45,19 +47,39 @@ function parseObject(text) {
 }
 
 /**
- * Sends a request with a new proof. `answer` is missing unless the body of the response is a JSON object.
+ * Sends a request. `answer` is missing unless the body of the response is a JSON object.
  *
  * @param {import('./backend.js').App} app
  * @param {Request} request
  */
 export async function post(app, request) {
+  const result = await postOnce(app, request);
+  const nodeTime = result.answer?.nodeTime;
+  if (result.status !== UNAUTHORIZED || !Number.isSafeInteger(nodeTime)) return result;
+
+  // The node has refused the time of the proof, so the request has had no effect.
+  app.clockOffset = nodeTime - Date.now();
+  return postOnce(app, request);
+}
+
+/**
+ * The proof expires with the timeout, so a call that was given up cannot begin later.
+ *
+ * @param {import('./backend.js').App} app
+ * @param {Request} request
+ */
+async function postOnce(app, request) {
   const { path, route, query, type, body } = request;
-  const proof = prove(app, request, Date.now(), randomUUID());
+  const now = Date.now();
+  const time = now + app.clockOffset;
+  const until = time + Math.min(Math.floor(app.timeout), MAX_PROOF_LIFETIME_MS);
+  const proof = prove(app, request, { time, until }, randomUUID());
 
   try {
     const response = await fetch(app.url + route + (query ? `?${query}` : ''), {
       method: 'POST',
-      headers: { 'App-Key': app.key, 'Hongyan-Proof': proof, 'Content-Type': type },
+      // `user/token/expire` converts its `time` by `Timestamp`, so that header is not corrected.
+      headers: { 'App-Key': app.key, 'Hongyan-Proof': proof, Timestamp: String(now), 'Content-Type': type },
       body,
       signal: AbortSignal.timeout(app.timeout),
       // A redirect would pass the request to another host.
@@ -74,10 +96,4 @@ export async function post(app, request) {
 /** @param {string} path @param {number} status */
 export function notFromNode(path, status) {
   return new CallError(path, NO_ANSWER, `the answer with status ${status} is not from a node`, { kind: 'no_answer' });
-}
-
-/** @param {string} path @param {number} code */
-export function oldNode(path, code) {
-  const reason = 'the node is older than this package. Upgrade all nodes to 0.7 or later.';
-  return new CallError(path, code, reason, { kind: 'old_node' });
 }

@@ -33,7 +33,7 @@ export async function startNode({ app = {}, node = {}, ...others } = {}) {
   const [unknown] = Object.keys(others);
   if (unknown) throw new TypeError(`A temporary node has no option "${unknown}". Put settings into "app" or "node".`);
 
-  const child = await launch([...flags('--set-app', app), ...flags('--set', node)]);
+  const child = await launch([...flags('--set-app', app, JSON.stringify), ...flags('--set', node, String)]);
   const ended = once(child, 'exit');
   const stop = async () => {
     child.ref();
@@ -63,11 +63,13 @@ export async function startNode({ app = {}, node = {}, ...others } = {}) {
 /**
  * @param {string} flag
  * @param {Settings} settings
+ * @param {(list: string[]) => string} listText `--set` takes a list with commas, and `--set-app` as JSON.
  */
-function flags(flag, settings) {
-  return Object.entries(settings).map(
-    ([name, value]) => `${flag}=${name}=${typeof value === 'string' ? value : JSON.stringify(value)}`,
-  );
+function flags(flag, settings, listText) {
+  return Object.entries(settings).map(([name, value]) => {
+    if (Array.isArray(value)) return `${flag}=${name}=${listText(value)}`;
+    return `${flag}=${name}=${typeof value === 'string' ? value : JSON.stringify(value)}`;
+  });
 }
 
 /** @param {string[]} settings */

@@ -47,11 +47,24 @@ function scopeClaim(scope) {
 }
 
 /**
+ * Notes that the user's next tokens need an `iat` from `tokensFrom` on. Forgets the times that have passed.
+ *
+ * @param {import('./backend.js').App} app
+ * @param {string | number} userId
+ * @param {number} tokensFrom in milliseconds
+ */
+export function rememberRevocation({ earliestIat }, userId, tokensFrom) {
+  const now = Math.floor(Date.now() / 1000);
+  for (const [id, iat] of earliestIat) if (iat <= now) earliestIat.delete(id);
+  earliestIat.set(String(userId), Math.max(tokensFrom / 1000, earliestIat.get(String(userId)) ?? 0));
+}
+
+/**
  * @param {import('./backend.js').App} app
  * @param {string | number} userId
  * @param {TokenOptions} options
  */
-export function signToken({ key, secret }, userId, options) {
+export function signToken({ key, secret, earliestIat }, userId, options) {
   if (typeof options !== 'object') throw new TypeError('The options of a token must be an object, such as { name }.');
   const { name, picture, scope, expiresIn = 3600, pushExpiresIn, ...others } = options;
 
@@ -70,12 +83,14 @@ export function signToken({ key, secret }, userId, options) {
     throw new TypeError(`To sign tokens, the app's secret needs ${MIN_SECRET_BYTES} characters or more.`);
   }
 
-  const now = Math.floor(Date.now() / 1000);
+  const sub = idText(userId);
+  const iat = Math.max(Math.floor(Date.now() / 1000), earliestIat.get(sub) ?? 0);
+  const now = Math.floor(iat);
   const claims = {
     iss: key,
     aud: 'hongyan',
-    sub: idText(userId),
-    iat: now,
+    sub,
+    iat,
     exp: now + expiresIn,
     push_exp: pushExpiresIn == null ? undefined : now + pushExpiresIn,
     jti: randomUUID(),

@@ -7,12 +7,17 @@ namespace Hongyan;
 use SensitiveParameter;
 
 /**
- * The settings of a `Backend`.
+ * The settings of a `Backend`, and what it has learned from the node.
  *
  * @internal
  */
 final class App
 {
+    /** How far the node's clock is ahead, in milliseconds. */
+    public int $clockOffset = 0;
+    /** @var array<string|int, int|float> By user id, after a recent revocation. In seconds. */
+    public array $earliestIat = [];
+
     public function __construct(
         public readonly string $url,
         public readonly string $key,

@@ -14,8 +14,6 @@ use InvalidArgumentException;
 final class Call
 {
     private const SUCCESS = 200;
-    /** What a node before 0.7 answers to a proof. */
-    private const NEEDS_OLD_SIGNATURE = 'the header nonce is missing or empty.';
 
     /**
      * @param array<string, mixed> $fields
@@ -42,10 +40,6 @@ final class Call
         if ($answer['code'] === self::SUCCESS) {
             return $answer;
         }
-        $reason = (string) ($answer['errorMessage'] ?? '');
-        if ($reason === self::NEEDS_OLD_SIGNATURE) {
-            throw $request->oldNode($answer['code']);
-        }
-        throw new CallError($path, $answer['code'], $reason);
+        throw new CallError($path, $answer['code'], (string) ($answer['errorMessage'] ?? ''));
     }
 }

@@ -32,6 +32,12 @@ final class PlainApi
         return $isRepeatable ? $this->attemptWithRepeats($request) : $this->attempt($request);
     }
 
+    /** Makes a call that revokes the tokens of a user, and keeps the next token from being refused too. */
+    public function revoke(string $path, string|int $id): void
+    {
+        Token::rememberRevocation($this->app, $id, $this->send($path, ['id' => $id])['tokensFrom']);
+    }
+
     /** @param array<string, mixed> $fields */
     public function upload(string $path, array $fields, string $bytes): mixed
     {
@@ -67,7 +73,8 @@ final class PlainApi
         }
         // A node before 0.7 answers in RongCloud's format that it has no such call.
         if (($answer['code'] ?? null) === 404 && isset($answer['errorMessage'])) {
-            throw $request->oldNode($status);
+            $reason = 'the node is older than this package. Upgrade all nodes to 0.7 or later.';
+            throw new CallError($request->path, $status, $reason, 'old_node');
         }
         throw $request->notFromNode($status);
     }

@@ -12,6 +12,8 @@ namespace Hongyan;
 final class Request
 {
     public const NO_ANSWER = 0;
+    private const UNAUTHORIZED = 401;
+    private const MAX_PROOF_LIFETIME_SECONDS = 300;
 
     /** @param string $path The name of the call in errors. */
     private function __construct(
@@ -40,11 +42,24 @@ final class Request
     }
 
     /**
-     * Sends the request with a new proof.
+     * Sends the request.
      *
      * @return array{int, ?array<string, mixed>} The status, and the body if it is a JSON object.
      */
     public function post(App $app): array
+    {
+        [$status, $answer] = $this->postOnce($app);
+        if ($status !== self::UNAUTHORIZED || !is_int($answer['nodeTime'] ?? null)) {
+            return [$status, $answer];
+        }
+
+        // The node has refused the time of the proof, so the request has had no effect.
+        $app->clockOffset = $answer['nodeTime'] - self::now();
+        return $this->postOnce($app);
+    }
+
+    /** @return array{int, ?array<string, mixed>} */
+    private function postOnce(App $app): array
     {
         $url = $app->url . $this->route . ($this->query === '' ? '' : "?$this->query");
         $options = [
@@ -87,25 +102,32 @@ final class Request
         return $this->noAnswer("the answer with status $status is not from a node");
     }
 
-    public function oldNode(int $code): CallError
-    {
-        $reason = 'the node is older than this package. Upgrade all nodes to 0.7 or later.';
-        return new CallError($this->path, $code, $reason, 'old_node');
-    }
-
     private function noAnswer(string $reason): CallError
     {
         return new CallError($this->path, self::NO_ANSWER, $reason, 'no_answer');
     }
 
-    /** @return list<string> */
+    private static function now(): int
+    {
+        return (int) (microtime(true) * 1000);
+    }
+
+    /**
+     * The proof expires with the timeout, so a call that was given up cannot begin later.
+     *
+     * @return list<string>
+     */
     private function headers(App $app): array
     {
-        $time = (int) (microtime(true) * 1000);
-        $proof = Proof::make($app, $this->route, $this->query, $this->body, $time, bin2hex(random_bytes(16)));
+        $now = self::now();
+        $time = $now + $app->clockOffset;
+        $until = $time + (int) (min($app->timeout, self::MAX_PROOF_LIFETIME_SECONDS) * 1000);
+        $proof = Proof::make($app, $this->route, $this->query, $this->body, $time, $until, bin2hex(random_bytes(16)));
         return [
             "App-Key: $app->key",
             "Hongyan-Proof: $proof",
+            // `user/token/expire` converts its `time` by this header, so it is not corrected.
+            "Timestamp: $now",
             "Content-Type: $this->type",
             'Content-Length: ' . strlen($this->body),
         ];

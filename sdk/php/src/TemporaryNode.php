@@ -39,6 +39,8 @@ final class TemporaryNode
     public static function start(array $app = [], array $node = []): self
     {
         $program = self::findProgram();
+        // `--set` takes a list with commas.
+        $node = array_map(fn (mixed $value): mixed => is_array($value) ? implode(',', $value) : $value, $node);
         $settings = [...self::flags('--set-app', $app), ...self::flags('--set', $node)];
         $command = [$program, 'serve', '--temporary', '--with-parent', ...$settings];
         $process = proc_open($command, [['pipe', 'r'], ['pipe', 'w']], $pipes)

@@ -15,6 +15,17 @@ final class Token
 {
     private const MIN_SECRET_BYTES = 32;
 
+    /**
+     * Notes that the user's next tokens need an `iat` from `$tokensFrom` on. Forgets the times that have passed.
+     *
+     * @param int $tokensFrom In milliseconds.
+     */
+    public static function rememberRevocation(App $app, string|int $userId, int $tokensFrom): void
+    {
+        $app->earliestIat = array_filter($app->earliestIat, fn (int|float $iat): bool => $iat > time());
+        $app->earliestIat[$userId] = max($tokensFrom / 1000, $app->earliestIat[$userId] ?? 0);
+    }
+
     /** @param ?array<string, mixed> $scope */
     public static function sign(
         App $app,
@@ -41,12 +52,13 @@ final class Token
             );
         }
 
-        $now = time();
+        $iat = max(time(), $app->earliestIat[$userId] ?? 0);
+        $now = (int) $iat;
         $claims = [
             'iss' => $app->key,
             'aud' => 'hongyan',
             'sub' => self::idText($userId),
-            'iat' => $now,
+            'iat' => $iat,
             'exp' => $now + $expiresIn,
             'push_exp' => $pushExpiresIn === null ? null : $now + $pushExpiresIn,
             'jti' => bin2hex(random_bytes(16)),

@@ -60,7 +60,7 @@ final class Users
      */
     public function signOut(string|int $id): void
     {
-        $this->api->send('users/signOut', get_defined_vars());
+        $this->api->revoke('users/signOut', $id);
     }
 
     /**
@@ -70,7 +70,7 @@ final class Users
      */
     public function erase(string|int $id): void
     {
-        $this->api->send('users/erase', get_defined_vars());
+        $this->api->revoke('users/erase', $id);
     }
 
     /**

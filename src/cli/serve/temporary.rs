@@ -51,12 +51,6 @@ fn run_in_new_directory(arguments: &Arguments, settings: Settings) -> anyhow::Re
     if let Some(setting) = flags.iter().find(|setting| STORE_KEYS.contains(&setting.key.as_str())) {
         return Err(refusal(&setting.flag).into());
     }
-    for setting in &mut flags {
-        // As for the app, a list can be JSON.
-        if let Ok(list) = serde_json::from_str::<Vec<String>>(&setting.value) {
-            setting.value = list.join(",");
-        }
-    }
     let app = new_app(&arguments.set_app)?;
 
     let directory = TempDir::new_in(&std::env::temp_dir(), "temporary")?;
@@ -84,6 +78,7 @@ fn new_app(settings: &[(String, String)]) -> anyhow::Result<App> {
 }
 
 /// A value as `hongyan app set` takes it. Lists and tables can also be JSON, which every language can write.
+/// TOML has other tables and escapes.
 fn parse(setting: &AppSetting, text: &str) -> toml::Value {
     let is_collection = matches!(setting.kind, Type::List | Type::Table);
     match serde_json::from_str(text) {

@@ -38,7 +38,8 @@ impl Call {
         let route = routes::route(path);
         let target = proof::Target { method: "POST", route: &route, query: "", app: &app.key };
         let nonce = self.hub.new_id().to_string();
-        let proof = proof::sign(&app.secret, target, self.hub.now(), &nonce, body.as_bytes());
+        let validity = proof::Validity::longest(self.hub.now());
+        let proof = proof::sign(&app.secret, target, validity, &nonce, body.as_bytes());
 
         let address = self.by.actor.address.unwrap_or(Ipv4Addr::LOCALHOST.into());
         let request = Request::post(route)

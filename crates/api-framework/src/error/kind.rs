@@ -71,7 +71,7 @@ impl Kind {
     pub const fn meaning(self) -> &'static str {
         match self {
             Self::Invalid => "A field is unknown, missing or invalid. `message` names it.",
-            Self::Unauthorized => "The app key is unknown, or the proof is missing, wrong, too old or used.",
+            Self::Unauthorized => "The app key is unknown, or the proof is missing, wrong, expired or used.",
             Self::NotAllowed => "A rule forbids the call, such as a block or a mute. Or the app is disabled.",
             Self::NotFound => "There is no such call, or what the call names does not exist.",
             Self::Conflict => "The call does not fit the stored state, or needs a node to be upgraded first.",
@@ -105,8 +105,16 @@ impl Kind {
             Refused::SlowMode(_) | Refused::TooManyCalls(_) => Self::RateLimited,
             Refused::Failed => Self::Internal,
             Refused::Busy(_) => Self::Unavailable,
-            // Blocks, mutes, policies and other rules.
-            _ => Self::NotAllowed,
+            Refused::Blocked { .. }
+            | Refused::NotAllowed(_)
+            | Refused::TokenRevoked
+            | Refused::Muted { .. }
+            | Refused::NotMember { .. }
+            | Refused::Rule(..)
+            | Refused::Policy(_)
+            | Refused::OutOfScope(_)
+            | Refused::CallOver
+            | Refused::CallUnknown(_) => Self::NotAllowed,
         }
     }
 }

@@ -33,6 +33,8 @@ shapes! {
         "code": i64,
         /// For people: which parameter is wrong, and why.
         "errorMessage": String,
+        /// The node's clock, in milliseconds since 1970, if a proof was refused for its time.
+        "nodeTime": Option<i64>,
     }
 
     /// Why a plain call has failed.
@@ -41,6 +43,8 @@ shapes! {
         "error": String,
         /// For people: which field is wrong, and why.
         "message": String,
+        /// The node's clock, in milliseconds since 1970, if a proof was refused for its time.
+        "nodeTime": Option<i64>,
     }
 }
 

@@ -18,6 +18,10 @@ use std::{collections::HashSet, fmt};
 /// An error quotes at most this many characters of a name from the request.
 const MAX_QUOTED_CHARS: usize = 64;
 
+/// Without these fields, a call applies to all users. So `null`, such as the id of a visitor who is not signed
+/// in, must not count as omitted.
+const RESTRICTING_FIELDS: [&str; 2] = ["user", "from"];
+
 /// The fields of a call whose body is a JSON object. An empty body counts as an empty object.
 pub fn read_body<'a>(declared: &[ParameterDoc], query: &str, body: &'a [u8]) -> Result<Params<'a>, ApiError> {
     if let Some((name, _)) = body::form(query.as_bytes(), Charset::UTF_8).first() {
@@ -62,9 +66,12 @@ fn unknown(name: &str, declared: &[ParameterDoc]) -> ApiError {
     ApiError::new(Code::Parameter, format!("{} is not a field of this call. {hint}", quote(name)))
 }
 
-/// Checks the JSON type of the value at `place`. `null` passes, because it counts as a missing value.
+/// Checks the JSON type of the value at `place`. `null` counts as a missing value.
 fn check_type(place: &str, schema: Schema, json: &str) -> Result<(), ApiError> {
     if json == "null" {
+        if RESTRICTING_FIELDS.contains(&place) {
+            return Err(ApiError::parameter(place, "cannot be null"));
+        }
         return Ok(());
     }
 

@@ -1,8 +1,9 @@
 //! Authentication of calls by the headers `App-Key` and `Hongyan-Proof`.
 //!
-//! A proof is `TIME.NONCE.BODYHASH.MAC`. The MAC covers the method, the route, the query, the app key and the
-//! other three parts, so a proof fits only one request. It can be checked before the body has arrived. A node
-//! accepts a proof once, and only within [`MAX_SKEW`] of its clock. `docs/api.md` is the specification.
+//! A proof is `TIME.UNTIL.NONCE.BODYHASH.MAC`. The MAC covers the method, the route, the query, the app key and
+//! the other four parts, so a proof fits only one request. It can be checked before the body has arrived. A
+//! node accepts a proof once, and only until its back end gives the call up. `docs/api.md` is the
+//! specification.
 //!
 //! The MAC has a key of its own, which is derived from the app's secret. So no token and no signature of a
 //! webhook is a proof, and no proof is one of those.
@@ -14,7 +15,11 @@ use super::error::{ApiError, Code};
 use axum::http::{HeaderMap, request::Parts};
 pub(crate) use body::{BodyCheck, BodyHash};
 use hmac::{Hmac, KeyInit as _, Mac as _};
-use hongyan_core::{model::Timestamp, signature::Purpose, time::MINUTE};
+use hongyan_core::{
+    model::{Clock, Timestamp},
+    signature::Purpose,
+    time::MINUTE,
+};
 use hongyan_hub::apps::{App, Apps};
 use sha2::Sha256;
 use std::{ops::RangeInclusive, time::Duration};
@@ -28,16 +33,18 @@ pub(crate) const HEADERS: [(&str, &str); 2] = [
     super::auth::HEADERS[0],
     (
         HEADER,
-        "`TIME.NONCE.BODYHASH.MAC`. `TIME` is in milliseconds since 1970. `NONCE` has 16 to 64 letters, digits, \
-         `-` or `_`. `BODYHASH` is the SHA-256 hash of the body. `MAC` is the HMAC-SHA256 of these lines: the \
-         method, the route, the query, the app key, `TIME`, `NONCE` and `BODYHASH`. Its key is the 32 bytes of \
-         the HMAC-SHA256 of `hongyan call proof` with the app secret. Hashes are in lowercase hexadecimal \
-         digits. A proof is valid for five minutes, and for one request.",
+        "`TIME.UNTIL.NONCE.BODYHASH.MAC`. `TIME` is the present time, and `UNTIL` the time at which you stop \
+         waiting for the answer, at most five minutes later. Both are in milliseconds since 1970. `NONCE` has 16 \
+         to 64 letters, digits, `-` or `_`. `BODYHASH` is the SHA-256 hash of the body. `MAC` is the HMAC-SHA256 \
+         of these lines: the method, the route, the query, the app key, `TIME`, `UNTIL`, `NONCE` and `BODYHASH`. \
+         Its key is the 32 bytes of the HMAC-SHA256 of `hongyan call proof` with the app secret. Hashes are in \
+         lowercase hexadecimal digits. A proof is valid for one request, from 5 seconds before `TIME` to `UNTIL`. \
+         At other times, the error has the field `nodeTime`: make a new proof by that clock.",
     ),
 ];
 
-/// Largest difference between the time of a proof and the node's clock.
-const MAX_SKEW: Duration = MINUTE.saturating_mul(5);
+/// Longest time from `TIME` to `UNTIL`.
+const MAX_LIFETIME: Duration = MINUTE.saturating_mul(5);
 const NONCE_LENGTH: RangeInclusive<usize> = 16..=64;
 
 /// The parts of a request that a proof covers, besides the body.
@@ -53,14 +60,48 @@ pub struct Target<'a> {
     pub app: &'a str,
 }
 
+/// When a proof is valid, by the node's clock.
+#[derive(Clone, Copy, Debug)]
+pub struct Validity {
+    /// When the proof was made.
+    pub time: Timestamp,
+    /// When its back end stops waiting for the answer.
+    pub until: Timestamp,
+}
+
+impl Validity {
+    /// The longest validity that begins at `time`.
+    #[must_use]
+    pub fn longest(time: Timestamp) -> Self {
+        Self { time, until: time.plus(MAX_LIFETIME) }
+    }
+
+    /// Fails if a call must not begin `now`. The error has the node's time, by which the back end signs again.
+    pub(crate) fn check(self, now: Timestamp) -> Result<(), ApiError> {
+        // A clock that is ahead would keep a proof valid after its back end has given up.
+        let what = if self.time.since(now) > Clock::MAX_SKEW {
+            "is dated in the future"
+        } else if now.millis() > self.until.millis() {
+            "has expired"
+        } else {
+            return Ok(());
+        };
+
+        let error = refusal(&format!("{what}. The call had no effect. nodeTime shows the node's clock"));
+        Err(ApiError { node_time: Some(now), ..error })
+    }
+}
+
 /// The value of the header for a request with this body.
 #[must_use]
-pub fn sign(secret: &str, target: Target<'_>, time: Timestamp, nonce: &str, body: &[u8]) -> String {
-    let signed = format!("{}.{nonce}.{}", time.millis(), hex::encode(BodyHash::of(body).0));
+pub fn sign(secret: &str, target: Target<'_>, validity: Validity, nonce: &str, body: &[u8]) -> String {
+    let Validity { time, until } = validity;
+    let hash = hex::encode(BodyHash::of(body).0);
+    let signed = format!("{}.{}.{nonce}.{hash}", time.millis(), until.millis());
     format!("{signed}.{}", hex::encode(mac(secret, target, &signed)))
 }
 
-/// * `signed`: `TIME.NONCE.BODYHASH`.
+/// * `signed`: `TIME.UNTIL.NONCE.BODYHASH`.
 fn mac(secret: &str, target: Target<'_>, signed: &str) -> [u8; 32] {
     let Target { method, route, query, app } = target;
     let lines: Vec<_> = [method, route, query, app].into_iter().chain(signed.split('.')).collect();
@@ -75,8 +116,7 @@ fn mac(secret: &str, target: Target<'_>, signed: &str) -> [u8; 32] {
 pub(crate) struct Proof<'a> {
     /// The header without the MAC.
     signed: &'a str,
-    /// When the back end made it, by its own clock.
-    pub time: Timestamp,
+    pub validity: Validity,
     /// The hash that the body must have.
     pub body: BodyHash,
     mac: [u8; 32],
@@ -87,24 +127,24 @@ impl<'a> Proof<'a> {
     pub fn of(headers: &'a HeaderMap) -> Result<Option<Self>, ApiError> {
         let Some(header) = headers.get(HEADER) else { return Ok(None) };
         let proof = header.to_str().ok().and_then(Self::parse);
-        proof.map(Some).ok_or_else(|| refusal("is not TIME.NONCE.BODYHASH.MAC. See /docs"))
+        proof.map(Some).ok_or_else(|| refusal("is not TIME.UNTIL.NONCE.BODYHASH.MAC. See /docs"))
     }
 
     fn parse(header: &'a str) -> Option<Self> {
         let (signed, mac) = header.rsplit_once('.')?;
         let (time, rest) = signed.split_once('.')?;
+        let (until, rest) = rest.split_once('.')?;
         let (nonce, body) = rest.split_once('.')?;
 
         let is_nonce_byte = |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'_');
         let is_nonce = NONCE_LENGTH.contains(&nonce.len()) && nonce.bytes().all(is_nonce_byte);
-        if !is_nonce || !time.bytes().all(|byte| byte.is_ascii_digit()) {
+        if !is_nonce {
             return None;
         }
 
-        let millis = time.parse().ok().filter(|millis| *millis <= Timestamp::MAX.millis())?;
         Some(Self {
             signed,
-            time: Timestamp::from_millis(millis),
+            validity: Validity { time: parse_time(time)?, until: parse_time(until)? },
             body: BodyHash(hex::FromHex::from_hex(body).ok()?),
             mac: hex::FromHex::from_hex(mac).ok()?,
         })
@@ -126,15 +166,19 @@ impl<'a> Proof<'a> {
         if !app.secrets().any(|secret| is_signed_with(secret.reveal())) {
             return Err(refusal("is wrong. Check the app's secret, and that no proxy changes the route"));
         }
-        if u128::from(self.time.millis().abs_diff(now.millis())) > MAX_SKEW.as_millis() {
-            return Err(refusal(&format!(
-                "has a time that is more than 5 minutes from the node's clock, which shows {} ms since 1970. \
-                 Check both clocks",
-                now.millis()
-            )));
+        if self.validity.until.since(self.validity.time) > MAX_LIFETIME {
+            return Err(refusal("has an UNTIL that is more than 5 minutes after its TIME"));
         }
+        self.validity.check(now)?;
         Ok(app)
     }
+}
+
+fn parse_time(digits: &str) -> Option<Timestamp> {
+    if !digits.bytes().all(|byte| byte.is_ascii_digit()) {
+        return None;
+    }
+    digits.parse().ok().filter(|millis| *millis <= Timestamp::MAX.millis()).map(Timestamp::from_millis)
 }
 
 /// The error for a request that needs a proof and has none.
@@ -155,7 +199,8 @@ mod tests {
     const NOW: Timestamp = Timestamp::from_millis(1_800_000_000_000);
 
     fn proof(secret: &str) -> String {
-        sign(secret, TARGET, NOW, "0123456789abcdef", b"{}")
+        let validity = Validity { time: NOW, until: NOW.plus(Duration::from_secs(10)) };
+        sign(secret, TARGET, validity, "0123456789abcdef", b"{}")
     }
 
     fn admit(header: &str, method: &str, uri: &str, key: &str, now: Timestamp) -> Result<(), String> {
@@ -179,8 +224,10 @@ mod tests {
         for vector in vectors["proofs"].as_array().unwrap() {
             let text = |name: &str| vector[name].as_str().unwrap();
             let time = Timestamp::from_millis(vector["time"].as_u64().unwrap());
+            let until = Timestamp::from_millis(vector["until"].as_u64().unwrap());
             let target = Target { method: "POST", route: text("route"), query: text("query"), app: key };
-            let signed = sign(secret, target, time, text("nonce"), text("body").as_bytes());
+            let signed =
+                sign(secret, target, Validity { time, until }, text("nonce"), text("body").as_bytes());
             assert_eq!(signed, text("proof"), "{}", text("about"));
 
             let request = axum::http::Request::post(format!("{}?{}", target.route, target.query));
@@ -214,13 +261,13 @@ mod tests {
     }
 
     #[test]
-    fn a_proof_is_valid_within_five_minutes_of_the_clock() {
+    fn a_proof_is_valid_from_shortly_before_its_time_until_its_end() {
         let at =
             |millis| admit(&proof("new"), "POST", "/api/users/put", "shop", Timestamp::from_millis(millis));
-        assert_eq!(at(NOW.millis() - 300_000), Ok(()));
-        assert_eq!(at(NOW.millis() + 300_000), Ok(()));
-        assert!(at(NOW.millis() - 300_001).unwrap_err().contains("clock"));
-        assert!(at(NOW.millis() + 300_001).unwrap_err().contains("clock"));
+        assert_eq!(at(NOW.millis() - 5_000), Ok(()));
+        assert_eq!(at(NOW.millis() + 10_000), Ok(()));
+        assert!(at(NOW.millis() - 5_001).unwrap_err().contains("in the future"));
+        assert!(at(NOW.millis() + 10_001).unwrap_err().contains("has expired"));
     }
 
     proptest! {
@@ -230,7 +277,7 @@ mod tests {
         })]
 
         #[test]
-        fn a_changed_proof_is_refused(at in 0..160_usize, removed in 0..3_usize, inserted in "[0-9a-g.+ 雁]{0,3}") {
+        fn a_changed_proof_is_refused(at in 0..174_usize, removed in 0..3_usize, inserted in "[0-9a-g.+ 雁]{0,3}") {
             let valid = proof("new");
             let mut changed = valid.clone();
             changed.replace_range(at..(at + removed).min(valid.len()), &inserted);

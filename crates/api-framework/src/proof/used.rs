@@ -4,7 +4,7 @@
 //! are refused from then on. So the bound shortens the time for which a proof is valid. It never lets one pass
 //! twice, and it does not limit the rate of calls.
 
-use super::{MAX_SKEW, Proof, refusal};
+use super::{MAX_LIFETIME, Proof, refusal};
 use crate::error::ApiError;
 use hongyan_core::model::Timestamp;
 use parking_lot::Mutex;
@@ -24,7 +24,7 @@ impl UsedProofs {
     /// Records a valid proof. Fails if it may have been used before.
     pub fn record(&self, app: &Arc<str>, proof: &Proof<'_>, now: Timestamp) -> Result<(), ApiError> {
         let mac = std::array::from_fn(|i| proof.mac[i]);
-        self.0.lock().entry(app.clone()).or_default().record((proof.time, mac), now, MAX_PER_APP)
+        self.0.lock().entry(app.clone()).or_default().record((proof.validity.time, mac), now, MAX_PER_APP)
     }
 }
 
@@ -41,8 +41,9 @@ struct OfApp {
 impl OfApp {
     fn record(&mut self, proof: Used, now: Timestamp, capacity: usize) -> Result<(), ApiError> {
         // The age of a proof is checked in whole milliseconds.
-        let is_expired =
-            |(time, _): &Used| u128::from(now.millis().saturating_sub(time.millis())) > MAX_SKEW.as_millis();
+        let is_expired = |(time, _): &Used| {
+            u128::from(now.millis().saturating_sub(time.millis())) > MAX_LIFETIME.as_millis()
+        };
         while self.used.first().is_some_and(is_expired) {
             self.used.pop_first();
         }

@@ -14,6 +14,7 @@ use hongyan_core::{
     account::Account,
     model::{Kind, Timestamp, UserKey},
     read::{self, Listed},
+    token::jwt,
 };
 use serde_json::{Value, json};
 use std::{slice, sync::Arc};
@@ -31,6 +32,13 @@ shapes! {
         "banned": bool,
         /// When the ban ends, in milliseconds since 1970. `null` if it is permanent, or if there is none.
         "bannedUntil": Nullable<i64>,
+    }
+
+    /// The tokens of a user were revoked.
+    PlainRevocation {
+        /// The earliest `iat` for a new JWT of the user, in milliseconds since 1970. It is a few seconds ahead,
+        /// but a JWT with it works at once.
+        "tokensFrom": i64,
     }
 
     /// A conversation with unread messages. It has either `conversation` or `with`.
@@ -144,14 +152,21 @@ call! {
         /// The user.
         id: UserKey = "id",
     }
-    response: {}
+    response: { ..PlainRevocation }
+    example: r#"{"tokensFrom":1801440005086}"#
 }
 
 impl SignOut {
     pub(crate) async fn run(self, context: Context) -> Outcome {
         context.retry(|| context.hub.sign_out(&self.id)).await?;
-        Ok(Fields::none())
+        Ok(after_revocation(&context).await)
     }
+}
+
+/// Waits until a new JWT can work, and returns a [`PlainRevocation`].
+async fn after_revocation(context: &Context) -> Fields {
+    tokio::time::sleep(jwt::PAUSE_AFTER_REVOCATION).await;
+    Fields::none().with("tokensFrom", jwt::latest_iat(context.hub.now()).millis())
 }
 
 call! {
@@ -162,12 +177,14 @@ call! {
         /// The user.
         id: UserKey = "id",
     }
-    response: {}
+    response: { ..PlainRevocation }
+    example: r#"{"tokensFrom":1801440005086}"#
 }
 
 impl Erase {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        context.erase_user(&self.id).await
+        context.erase_user(&self.id).await?;
+        Ok(after_revocation(&context).await)
     }
 }
 

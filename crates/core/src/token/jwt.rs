@@ -3,7 +3,7 @@
 //! Errors are for the developer who has made the token. They name the claim that is wrong, but only after the
 //! signature was verified.
 
-use super::{Claims, Introduction, TokenError, Verified};
+use super::{Claims, Introduction, TokenError, Verified, order::DERIVED_WITHIN};
 use crate::{
     model::{Clock, Timestamp, UserKey, json},
     rights::{Scope, text_or_integer},
@@ -191,6 +191,19 @@ fn issued(created: Timestamp, signature: &[u8; LENGTH]) -> Timestamp {
     // more.
     let micros = u16::from_be_bytes([signature[0], signature[1]]);
     created.minus(LEEWAY + Duration::from_micros(u64::from(micros) + 1))
+}
+
+/// Longest time by which the signature moves a token's time of issue back.
+const SPREAD: Duration = Duration::from_micros(1 << 16);
+
+/// How long after a revocation a node can accept a JWT of that user again.
+pub const PAUSE_AFTER_REVOCATION: Duration = SPREAD.saturating_add(DERIVED_WITHIN.saturating_mul(2));
+
+/// The latest `iat` that is valid at the time `now`. A token with it is not covered by a revocation that
+/// was made [`PAUSE_AFTER_REVOCATION`] earlier.
+#[must_use]
+pub fn latest_iat(now: Timestamp) -> Timestamp {
+    now.plus(LEEWAY)
 }
 
 #[cfg(test)]

@@ -194,7 +194,9 @@ pub fn below_sub_path<'a>(uri: &'a Uri, base: &BaseUrl) -> Option<&'a str> {
 
 /// Whether a path is that of a plain call, such as `/api/users/put`. `/api` is also a common sub-path, which a
 /// proxy may leave. No route of the node begins with one of these nouns, so the two cannot be confused.
-fn is_plain_call(path: &str) -> bool {
+/// The server API refuses to declare a call with another noun.
+#[must_use]
+pub fn is_plain_call(path: &str) -> bool {
     const NOUNS: [&str; 6] = ["users", "conversations", "messages", "files", "rooms", "usage"];
     let noun = path.strip_prefix("/api/").and_then(|name| name.split_once('/'));
     noun.is_some_and(|(noun, _)| NOUNS.contains(&noun))

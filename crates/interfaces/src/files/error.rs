@@ -193,13 +193,26 @@ impl From<CallError> for FileError {
 
 impl From<FileError> for ApiError {
     fn from(error: FileError) -> Self {
-        let (code, kind) = match error.code.http().0 {
-            500.. => (ApiCode::Internal, Kind::Unavailable),
-            429 => (ApiCode::RateLimited, Kind::RateLimited),
-            413 => (ApiCode::TooLong, Kind::TooLarge),
-            404 | 410 => (ApiCode::Parameter, Kind::NotFound),
-            403 => (ApiCode::Parameter, Kind::NotAllowed),
-            _ => (ApiCode::Parameter, Kind::Invalid),
+        let (code, kind) = match error.code {
+            Code::DiskFull | Code::Unavailable | Code::NodeUnreachable | Code::Busy => {
+                (ApiCode::Internal, Kind::Unavailable)
+            }
+            Code::RateLimited => (ApiCode::RateLimited, Kind::RateLimited),
+            Code::TooLarge | Code::Quota => (ApiCode::TooLong, Kind::TooLarge),
+            Code::NotFound | Code::Gone => (ApiCode::Parameter, Kind::NotFound),
+            Code::Incomplete | Code::Exists => (ApiCode::Parameter, Kind::Conflict),
+            Code::Banned
+            | Code::NotAllowed
+            | Code::BadLink
+            | Code::LinkExpired
+            | Code::OutOfScope
+            | Code::Policy(_) => (ApiCode::Parameter, Kind::NotAllowed),
+            Code::BadRequest
+            | Code::BadToken
+            | Code::TokenExpired
+            | Code::Empty
+            | Code::WrongLength
+            | Code::BadRange => (ApiCode::Parameter, Kind::Invalid),
         };
         Self::new(code, format!("{error}.")).with_kind(kind)
     }

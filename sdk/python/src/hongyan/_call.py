@@ -6,11 +6,9 @@ from typing import Any
 
 from ._app import App
 from ._call_error import CallError
-from ._request import file_request, json_request, not_from_node, old_node, post
+from ._request import file_request, json_request, not_from_node, post
 
 SUCCESS = 200
-# What a node before 0.7 answers to a proof.
-NEEDS_OLD_SIGNATURE = "the header nonce is missing or empty."
 
 
 def call_api(app: App, path: str, fields: Mapping[str, Any], file: bytes | None) -> dict[str, Any]:
@@ -27,7 +25,4 @@ def call_api(app: App, path: str, fields: Mapping[str, Any], file: bytes | None)
         raise not_from_node(path, status)
     if answer["code"] == SUCCESS:
         return answer
-    reason = str(answer.get("errorMessage", ""))
-    if reason == NEEDS_OLD_SIGNATURE:
-        raise old_node(path, answer["code"])
-    raise CallError(path, answer["code"], reason)
+    raise CallError(path, answer["code"], str(answer.get("errorMessage", "")))

@@ -45,11 +45,11 @@ class Users(Methods):
 
     def sign_out(self, id: Id) -> None:
         """Ends all sessions and earlier tokens of a user."""
-        self._api.send("users/signOut", {"id": id})
+        self._api.revoke("users/signOut", id)
 
     def erase(self, id: Id) -> None:
         """Erases a user and the user's data."""
-        self._api.send("users/erase", {"id": id})
+        self._api.revoke("users/erase", id)
 
     def unread(self, id: Id, *, after: str | None | Omitted = OMITTED) -> UnreadPage:
         """Counts a user's unread messages."""

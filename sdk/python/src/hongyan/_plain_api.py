@@ -8,7 +8,8 @@ from typing import Any, Final
 
 from ._app import App
 from ._call_error import CallError
-from ._request import NO_ANSWER, Request, file_request, json_request, not_from_node, old_node, post
+from ._request import NO_ANSWER, Request, file_request, json_request, not_from_node, post
+from ._token import remember_revocation
 
 SUCCESS = 200
 TEMPORARY_CODES = (NO_ANSWER, 429, 503)
@@ -35,6 +36,10 @@ class PlainApi:
         request = json_request(path, f"/api/{path}", given)
         return self._attempt_with_repeats(request) if is_repeatable else self._attempt(request)
 
+    def revoke(self, path: str, user_id: str | int) -> None:
+        """Makes a call that revokes the tokens of a user, and keeps the next token from being refused too."""
+        remember_revocation(self._app, user_id, self.send(path, {"id": user_id})["tokensFrom"])
+
     def upload(self, path: str, fields: Mapping[str, object], data: bytes) -> Any:
         if not isinstance(data, bytes):
             raise TypeError(f"{path} needs the bytes of a file.")
@@ -60,6 +65,7 @@ class PlainApi:
                 raise CallError(request.path, status, reason, kind)
             # A node before 0.7 answers in RongCloud's format that it has no such call.
             case {"code": 404, "errorMessage": str()}:
-                raise old_node(request.path, status)
+                reason = "the node is older than this package. Upgrade all nodes to 0.7 or later."
+                raise CallError(request.path, status, reason, "old_node")
             case _:
                 raise not_from_node(request.path, status)

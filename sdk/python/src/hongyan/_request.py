@@ -16,6 +16,8 @@ from ._call_error import CallError
 from ._proof import prove
 
 NO_ANSWER = 0
+UNAUTHORIZED = 401
+MAX_PROOF_LIFETIME_SECONDS = 300
 
 
 @dataclass(frozen=True)
@@ -47,15 +49,36 @@ def file_request(path: str, route: str, fields: Mapping[str, Any], file: bytes) 
 
 
 def post(app: App, request: Request) -> tuple[int, dict[str, Any] | None]:
-    """Sends a request with a new proof. Returns the status, and the body if it is a JSON object.
+    """Sends a request. Returns the status, and the body if it is a JSON object."""
+    status, answer = post_once(app, request)
+    node_time = (answer or {}).get("nodeTime")
+    if status != UNAUTHORIZED or not isinstance(node_time, int):
+        return status, answer
+
+    # The node has refused the time of the proof, so the request has had no effect.
+    app.clock_offset = node_time - int(time.time() * 1000)
+    return post_once(app, request)
+
+
+def make_headers(app: App, request: Request) -> dict[str, str]:
+    """The proof expires with the timeout, so a call that was given up cannot begin later."""
+    now = int(time.time() * 1000)
+    start = now + app.clock_offset
+    until = start + int(min(app.timeout, MAX_PROOF_LIFETIME_SECONDS) * 1000)
+    proof = prove(app, request.route, request.query, request.body, start, until, secrets.token_hex(16))
+    # `user/token/expire` converts its `time` by `Timestamp`, so that header is not corrected.
+    return {"App-Key": app.key, "Hongyan-Proof": proof, "Timestamp": str(now), "Content-Type": request.content_type}
+
+
+def post_once(app: App, request: Request) -> tuple[int, dict[str, Any] | None]:
+    """Sends a request with a new proof.
 
     Unlike `urllib`, it follows no redirect, which would pass the request to another host.
     """
     url = urlsplit(app.url)
     connect = HTTPSConnection if url.scheme == "https" else HTTPConnection
     target = url.path + request.route + (f"?{request.query}" if request.query else "")
-    proof = prove(app, request.route, request.query, request.body, int(time.time() * 1000), secrets.token_hex(16))
-    headers = {"App-Key": app.key, "Hongyan-Proof": proof, "Content-Type": request.content_type}
+    headers = make_headers(app, request)
 
     try:
         with closing(connect(url.netloc, timeout=app.timeout)) as connection:
@@ -79,7 +102,3 @@ def parse_object(text: bytes) -> dict[str, Any] | None:
 
 def not_from_node(path: str, status: int) -> CallError:
     return CallError(path, NO_ANSWER, f"the answer with status {status} is not from a node", "no_answer")
-
-
-def old_node(path: str, code: int) -> CallError:
-    return CallError(path, code, "the node is older than this package. Upgrade all nodes to 0.7 or later.", "old_node")

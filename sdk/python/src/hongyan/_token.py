@@ -29,6 +29,18 @@ class Scope(TypedDict, total=False):
     guest: bool
 
 
+def remember_revocation(app: App, user_id: str | int, tokens_from: int) -> None:
+    """Notes that the user's next tokens need an `iat` from `tokens_from` on, which is in milliseconds.
+
+    Forgets the times that have passed.
+    """
+    now = int(time.time())
+    for other, iat in app.earliest_iat.copy().items():
+        if iat <= now:
+            app.earliest_iat.pop(other, None)
+    app.earliest_iat[str(user_id)] = max(tokens_from / 1000, app.earliest_iat.get(str(user_id), 0))
+
+
 def sign_token(
     app: App,
     user_id: str | int,
@@ -47,12 +59,13 @@ def sign_token(
     if len(app.secret.encode()) < MIN_SECRET_BYTES:
         raise ValueError(f"To sign tokens, the app's secret needs {MIN_SECRET_BYTES} characters or more.")
 
-    now = int(time.time())
+    iat = max(int(time.time()), app.earliest_iat.get(id_text(user_id), 0))
+    now = int(iat)
     claims = {
         "iss": app.key,
         "aud": "hongyan",
         "sub": id_text(user_id),
-        "iat": now,
+        "iat": iat,
         "exp": now + expires_in,
         "push_exp": None if push_expires_in is None else now + push_expires_in,
         "jti": secrets.token_hex(16),

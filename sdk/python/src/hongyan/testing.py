@@ -49,7 +49,9 @@ def start_node(*, app: Mapping[str, object] | None = None, node: Mapping[str, ob
         node: Settings of the node, such as `{"limits.content": 4096}`.
     """
     program = _find_program()
-    settings = [*_flags("--set-app", app or {}), *_flags("--set", node or {})]
+    # `--set` takes a list with commas.
+    node = {name: ",".join(value) if isinstance(value, list | tuple) else value for name, value in (node or {}).items()}
+    settings = [*_flags("--set-app", app or {}), *_flags("--set", node)]
     command = [program, "serve", "--temporary", "--with-parent", *settings]
     # In a session of its own, the node can delete its directory even if the process group of the tests is killed.
     process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, start_new_session=True)

@@ -34,7 +34,9 @@ function plainCalls(description) {
   return calls.map(([route, { post }]) => {
     const query = (post.parameters ?? []).filter((parameter) => parameter.in === 'query').map(({ name }) => name);
     const fields = [...query, ...propertyNames(description, schemaOf(post.requestBody), false)];
-    return { route, fields, results: propertyNames(description, schemaOf(post.responses[200]), true) };
+    // A package uses `tokensFrom` itself.
+    const results = propertyNames(description, schemaOf(post.responses[200]), true);
+    return { route, fields, results: results.filter((name) => name !== 'tokensFrom') };
   });
 }
 

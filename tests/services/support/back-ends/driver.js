@@ -30,7 +30,11 @@ const JOBS = {
   call: (backend, { path, fields, file }) =>
     backend.call(path, fields, file === undefined ? file : Buffer.from(file, 'hex')),
   method: runMethod,
-  proof: (_, input) => prove(input.signer, input, input.time, input.nonce),
+  tokenAfter: async (backend, input) => {
+    await runMethod(backend, input);
+    return backend.token(input.id);
+  },
+  proof: (_, input) => prove(input.signer, input, input, input.nonce),
   webhook: (backend, { body, headers }) => backend.verifyWebhook(body, headers),
   text: (_, { message }) => messageText(message),
 };

@@ -16,6 +16,11 @@ function time(): int
     return $GLOBALS['request']['now'] ?? \time();
 }
 
+function microtime(bool $asFloat): float
+{
+    return $GLOBALS['request']['now'] ?? \microtime($asFloat);
+}
+
 /** Records a pause of the package, in seconds, instead of waiting. */
 function usleep(int $microseconds): void
 {
@@ -33,7 +38,14 @@ function runMethod(Backend $backend, array $request, ?string $file): mixed
 function prove(array $request): string
 {
     $app = new App('', $request['signer']['key'], $request['signer']['secret'], 1);
-    return Proof::make($app, $request['route'], $request['query'], $request['body'], $request['time'], $request['nonce']);
+    $parts = array_map(fn ($name) => $request[$name], ['route', 'query', 'body', 'time', 'until', 'nonce']);
+    return Proof::make($app, ...$parts);
+}
+
+function tokenAfter(Backend $backend, array $request): string
+{
+    runMethod($backend, $request, null);
+    return $backend->token($request['id']);
 }
 
 function answer(array $request): array
@@ -46,6 +58,7 @@ function answer(array $request): array
             'token' => $backend->token($request['userId'], ...$request['options'] ?? []),
             'call' => $backend->call($request['path'], $request['fields'] ?? [], $file),
             'method' => runMethod($backend, $request, $file),
+            'tokenAfter' => tokenAfter($backend, $request),
             'proof' => prove($request),
             'webhook' => $backend->verifyWebhook($request['body'], $request['headers']),
             'text' => Message::text($request['message']),

@@ -45,10 +45,14 @@ def run(backend, request):
             return backend.call(request["path"], request.get("fields"), file)
         case "method":
             return run_method(backend, request)
+        case "tokenAfter":
+            run_method(backend, request)
+            return backend.token(request["id"])
         case "proof":
             app = App(url="", timeout=1, **request["signer"])
             body = request["body"].encode()
-            return prove(app, request["route"], request["query"], body, request["time"], request["nonce"])
+            times = request["time"], request["until"]
+            return prove(app, request["route"], request["query"], body, *times, request["nonce"])
         case "webhook":
             return backend.verify_webhook(request["body"], request["headers"])
         case "text":

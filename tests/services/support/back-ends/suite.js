@@ -165,6 +165,29 @@ function testRealNode(name, driver, options, site) {
     assert.match(stranger.reason, /proof.* is wrong/i);
   }
 
+  async function wrongClock(app) {
+    const credentials = { url: app.node.url, key: app.key, secret: app.secret };
+    for (const seconds of [60, -3600]) {
+      const now = Math.floor(Date.now() / 1000) + seconds;
+      const run = (input) => driver.value({ app: credentials, now, ...input });
+      assert.equal((await run({ job: 'method', method: 'users.put', id: 'ann' })).id, 'ann');
+      assert.equal((await run({ job: 'call', path: 'user/info', fields: { userId: 'ann' } })).code, 200);
+    }
+  }
+
+  async function revocations(app) {
+    const run = (input) => driver.value({ app: { url: app.node.url, key: app.key, secret: app.secret }, ...input });
+    const tokens = [await run({ job: 'token', userId: 7 })];
+    for (const method of ['users.signOut', 'users.signOut', 'users.erase']) {
+      const token = await run({ job: 'tokenAfter', method, id: 7 });
+      assert.equal(await app.admission(token), 'welcome', method);
+      for (const earlier of tokens) assert.equal(await app.admission(earlier), 'token_expired', method);
+      tokens.push(token);
+    }
+  }
+
+  site.test(`${name}: calls work if the clock of the back end is wrong`, {}, wrongClock, options);
+  site.test(`${name}: after signOut and erase, a new token works, and no earlier one`, {}, revocations, options);
   site.test(`${name}: a real node takes its tokens and calls, and sends it webhooks`, settings, story, options);
 }
 

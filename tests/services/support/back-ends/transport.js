@@ -7,6 +7,7 @@ import { freePort } from '../../../support/ports.js';
 import { FakeNode } from './fake-node.js';
 import { VECTORS } from './vectors.js';
 
+const ANSWER = { answer: 42, tokensFrom: 1 };
 const CALL = { job: 'call', path: 'group/join' };
 const METHOD = { job: 'method', method: 'users.put', id: 'ann' };
 
@@ -29,7 +30,7 @@ const CALL_FAILURES = [
   [json(500, { code: 1000, errorMessage: 'busy.' }), 1000, null, /^busy\.$/],
   [json(429, { code: 1008, errorMessage: 'slower.' }), 1008, null, /^slower\.$/],
   [json(200, { code: 1015, errorMessage: 'not kept.' }), 1015, null, /^not kept\.$/],
-  [json(401, { code: 1004, errorMessage: 'the header nonce is missing or empty.' }), 1004, 'old_node', /Upgrade/],
+  [json(401, { code: 1004, errorMessage: 'wrong.' }), 1004, null, /^wrong\.$/],
 ];
 
 const TEMPORARY_FAILURES = [
@@ -47,11 +48,12 @@ const FINAL_FAILURES = [
 
 /** The vectors pin `prove`, so it can check the proofs of all packages. Returns the nonce. */
 function checkProof({ target, headers, body }, route) {
-  const [time, nonce] = headers['hongyan-proof'].split('.');
+  const [time, until, nonce] = headers['hongyan-proof'].split('.');
   const query = target.split('?')[1] ?? '';
 
   assert.equal(headers['app-key'], VECTORS.app.key);
-  assert.equal(headers['hongyan-proof'], prove(VECTORS.app, { route, query, body }, Number(time), nonce));
+  assert.equal(headers['hongyan-proof'], prove(VECTORS.app, { route, query, body }, { time, until }, nonce));
+  assert.equal(until - time, 300_000, 'the timeout of the driver exceeds the longest validity');
   assert.match(nonce, /^[\w-]{16,64}$/);
   assert.ok(Math.abs(Date.now() - Number(time)) < 300_000, `${time} is not the present time in milliseconds`);
   assert.equal(headers.signature, undefined);
@@ -60,12 +62,12 @@ function checkProof({ target, headers, body }, route) {
 
 function testRequests(name, driver, options) {
   test(`${name}: each method sends the request of its vectors, also through a proxy`, options, async (t) => {
-    const node = await FakeNode.start(t, json(200, { answer: 42 }));
+    const node = await FakeNode.start(t, json(200, ANSWER));
     const app = { url: `${node.url}/chat/` };
 
     for (const { about, route, query = {}, body, isVoid, ...input } of VECTORS.methods) {
       const label = `${input.method}: ${about}`;
-      assert.deepEqual(await driver.value({ job: 'method', app, ...input }), isVoid ? null : { answer: 42 }, label);
+      assert.deepEqual(await driver.value({ job: 'method', app, ...input }), isVoid ? null : ANSWER, label);
 
       const request = node.requests.pop();
       const url = new URL(request.target, node.url);
@@ -123,6 +125,19 @@ function testFailures(name, driver, options) {
     assert.ok(pauses[1] >= 1 && pauses[1] <= 1.5, `the second pause is ${pauses[1]} s`);
     assert.equal(new Set(node.requests.map((request) => checkProof(request, '/api/messages/send'))).size, 3);
     assert.equal(new Set(node.requests.map(({ body }) => String(body))).size, 1);
+  });
+
+  test(`${name}: a proof ends with the timeout, and is made once more by the node's clock`, options, async (t) => {
+    const { now } = VECTORS;
+    const node = await FakeNode.start(t, json(401, { code: 1004, errorMessage: 'expired.', nodeTime: 7000 }));
+    const { code } = await driver.ask({ ...CALL, now, app: { url: node.url, timeout: 90 } });
+
+    assert.equal(code, 1004);
+    const times = ({ headers }) => [headers.timestamp, ...headers['hongyan-proof'].split('.', 2)].map(Number);
+    assert.deepEqual(node.requests.map(times), [
+      [now * 1000, now * 1000, (now + 90) * 1000],
+      [now * 1000, 7000, 97_000],
+    ]);
   });
 
   test(`${name}: a node that is silent or unreachable has the code 0`, options, async (t) => {
