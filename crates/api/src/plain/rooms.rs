@@ -81,6 +81,9 @@ call! {
 
 impl Remove {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        context.close_room(&room(self.id)).await
+        let room = room(self.id);
+        context.close_room(&room).await?;
+        context.retry(|| context.hub.end_files_of(&room)).await?;
+        Ok(Fields::none())
     }
 }

@@ -12,7 +12,7 @@ use hongyan_api_framework::{
 };
 use hongyan_core::{
     account::Account,
-    model::{Kind, Timestamp, UserKey},
+    model::{Timestamp, UserKey},
     read::{self, Listed},
     token::jwt,
 };
@@ -217,9 +217,6 @@ impl Unread {
 }
 
 fn describe_unread(listed: &Listed) -> Value {
-    let place = match listed.conversation.kind {
-        Kind::Group | Kind::Discussion | Kind::Chatroom => "conversation",
-        Kind::Private | Kind::System | Kind::CustomerService => "with",
-    };
+    let place = hongyan_plain::listed_field(listed.conversation.kind);
     json!({place: listed.conversation.target, "unread": listed.unread, "muted": listed.do_not_disturb})
 }

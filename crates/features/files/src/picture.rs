@@ -52,12 +52,13 @@ fn read(bytes: &[u8], format: ImageFormat) -> ImageResult<Picture> {
     reader.limits(limits.clone());
 
     let mut decoder = reader.into_decoder()?;
+    // A GIF is not decoded here, but every chat would do so.
+    limits.reserve(decoder.total_bytes())?;
     if format == ImageFormat::Gif {
         let (width, height) = decoder.dimensions();
         return Ok(Picture::Gif { width, height });
     }
 
-    limits.reserve(decoder.total_bytes())?;
     let orientation = decoder.orientation()?;
     let whole = DynamicImage::from_decoder(decoder)?;
 
