@@ -98,9 +98,10 @@ export class Conversations {
 
   /**
    * Changes an existing conversation. It also adds former members, and the role `null` removes a member.
+   * `unmute` ends the mutes of these users.
    *
    * @param {T.Id} id
-   * @param {T.ConversationFields & {members?: T.Members<T.Role | null>}} fields
+   * @param {T.ConversationFields & {members?: T.Members<T.Role | null>, unmute?: T.Id[]}} fields
    * @returns {Promise<T.Conversation>}
    */
   update(id, fields) {

@@ -53,7 +53,7 @@
  * @property {boolean} readOnly
  */
 
-/** @typedef {ConversationSummary & {members: Record<string, Role>, next: string | null}} Conversation */
+/** @typedef {ConversationSummary & {members: Record<string, Role>, muted: string[], next: string | null}} Conversation */
 
 /** @typedef {Conversation & {left: string[]}} PutConversation */
 

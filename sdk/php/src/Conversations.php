@@ -44,6 +44,7 @@ final class Conversations
      * Changes an existing conversation. It also adds former members, and the role `null` removes a member.
      *
      * @param array<string|int, Role|null>|Omitted $members The roles by user id.
+     * @param array<string|int>|Omitted $unmute The users whose mutes end.
      * @return Conversation
      * @throws CallError
      */
@@ -55,8 +56,10 @@ final class Conversations
         string|null|Omitted $picture = Omitted::Value,
         string|null|Omitted $link = Omitted::Value,
         bool|null|Omitted $readOnly = Omitted::Value,
+        array|Omitted $unmute = Omitted::Value,
     ): array {
         $members = Json::object($members);
+        $unmute = is_array($unmute) ? array_values($unmute) : $unmute;
         return $this->api->send('conversations/update', get_defined_vars());
     }
 

@@ -15,11 +15,11 @@ namespace Hongyan;
  * @phpstan-type UnreadPage array{total: int, conversations: list<UnreadConversation>, next: ?string}
  * @phpstan-type Conversation array{
  *     id: string, title: ?string, text: ?string, picture: ?string, link: ?string, readOnly: bool,
- *     members: array<string|int, Role>, next: ?string,
+ *     members: array<string|int, Role>, muted: list<string>, next: ?string,
  * }
  * @phpstan-type PutConversation array{
  *     id: string, title: ?string, text: ?string, picture: ?string, link: ?string, readOnly: bool,
- *     members: array<string|int, Role>, next: ?string, left: list<string>,
+ *     members: array<string|int, Role>, muted: list<string>, next: ?string, left: list<string>,
  * }
  * @phpstan-type ListedConversation array{
  *     id: string, title: ?string, text: ?string, picture: ?string, link: ?string, readOnly: bool, role?: Role,

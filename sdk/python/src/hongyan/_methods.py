@@ -3,7 +3,7 @@
 An omitted field keeps its value, and `None` removes it. `after` takes the `next` of the previous page.
 """
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Any, cast
 
 from ._plain_api import OMITTED, Omitted, PlainApi
@@ -95,8 +95,12 @@ class Conversations(Methods):
         picture: str | None | Omitted = OMITTED,
         link: str | None | Omitted = OMITTED,
         read_only: bool | None | Omitted = OMITTED,
+        unmute: Sequence[Id] | Omitted = OMITTED,
     ) -> Conversation:
-        """Changes an existing conversation. It also adds former members, and the role `None` removes a member."""
+        """Changes an existing conversation. It also adds former members, and the role `None` removes a member.
+
+        `unmute` ends the mutes of these users.
+        """
         fields = {
             "id": id,
             "members": members,
@@ -105,6 +109,7 @@ class Conversations(Methods):
             "picture": picture,
             "link": link,
             "readOnly": read_only,
+            "unmute": unmute,
         }
         return cast(Conversation, self._api.send("conversations/update", fields))
 

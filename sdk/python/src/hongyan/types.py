@@ -54,6 +54,7 @@ class ConversationSummary(TypedDict):
 
 class Conversation(ConversationSummary):
     members: dict[str, Role]
+    muted: list[str]
     next: str | None
 
 

@@ -57,7 +57,8 @@ async function checkConversations({ run, refusal }) {
     [['7', 'read']],
   );
 
-  await run('conversations.update', { id: 7, fields: { members: { mum: null } } });
+  const removal = { members: { mum: null }, unmute: [0, 'mum'] };
+  assert.deepEqual((await run('conversations.update', { id: 7, fields: removal })).muted, []);
   const again = await run('conversations.put', { id: 7, fields: { members: { mum: 'read' } } });
   assert.deepEqual(again.left, ['mum']);
 
