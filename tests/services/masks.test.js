@@ -116,6 +116,32 @@ test('a mask with :refuse names its kind, and the back end is not checked', asyn
   await until(() => bo.texts().includes(`Our hotline is ${PHONE}`), 'the text of the back end');
 });
 
+test('a quote and the name of the sender are masked silently, and refuse nothing', async () => {
+  await setMasks('phone:refuse,link:refuse');
+  const reply = (quoted, name) => ({
+    content: 'Thanks',
+    objName: 'RC:TxtMsg',
+    referMsg: { content: `Lesson ${quoted}` },
+    user: { name },
+  });
+  const content = reply('https://example.com/l/7', '13812345678');
+  const sent = await ann.send({ kind: 1, target: 'bo', type: 'RC:ReferenceMsg', content });
+  assert.deepEqual([(await storedForBo(sent)).content, sent.masked], [reply('•••', '•••'), undefined]);
+});
+
+test('the name of an upload is masked, and ordinary names of files stay', async () => {
+  await setMasks('phone:refuse,email:refuse,link:refuse');
+  const file = await ann.upload(new Blob(['sheet']), { name: `call ${PHONE}.txt` });
+  const { headers } = await fetch(file.url, { method: 'HEAD' });
+  assert.match(decodeURIComponent(headers.get('content-disposition')), /''call •••\.txt$/);
+  assert.doesNotMatch(headers.get('content-disposition'), /3920012/);
+
+  for (const name of ['微信视频_20270109153012.mp4', 'main.cc', 'logo@2x.png']) {
+    const content = { name, fileUrl: file.url, size: 5 };
+    assert.deepEqual((await ann.send({ kind: 1, target: 'bo', type: 'RC:FileMsg', content })).content, content);
+  }
+});
+
 test("masks apply to RongCloud's clients", async () => {
   await setMasks('phone,link:refuse');
   const cy = await vendorClient(node, await node.token('cy'));

@@ -29,11 +29,35 @@ pub struct Masks {
 #[derive(Clone, Debug)]
 pub struct Mask {
     /// What it looks for.
-    pub kind: MaskKind,
-    /// The pattern, if its kind is [`MaskKind::Pattern`].
-    pub pattern: Option<Regex>,
+    pub subject: Subject,
     /// Whether it refuses a text, instead of hiding a part of it.
     pub refuses: bool,
+}
+
+/// What a mask looks for.
+#[derive(Clone, Debug)]
+pub enum Subject {
+    /// Phone numbers.
+    Phone,
+    /// Email addresses.
+    Email,
+    /// Web addresses.
+    Link,
+    /// The matches of one of the app's own patterns.
+    Pattern(Regex),
+}
+
+impl Subject {
+    /// Its kind, which the sender learns.
+    #[must_use]
+    pub const fn kind(&self) -> MaskKind {
+        match self {
+            Self::Phone => MaskKind::Phone,
+            Self::Email => MaskKind::Email,
+            Self::Link => MaskKind::Link,
+            Self::Pattern(_) => MaskKind::Pattern,
+        }
+    }
 }
 
 impl PartialEq for Masks {
@@ -94,17 +118,18 @@ fn parse(written: &str) -> Result<Mask, String> {
 
     if let Some(source) = target.strip_prefix('/').and_then(|rest| rest.strip_suffix('/')) {
         let pattern = compile(source).map_err(|why| format!("has the pattern {target}, which {why}"))?;
-        return Ok(Mask { kind: MaskKind::Pattern, pattern: Some(pattern), refuses });
+        return Ok(Mask { subject: Subject::Pattern(pattern), refuses });
     }
 
-    let built_in = [MaskKind::Phone, MaskKind::Email, MaskKind::Link];
-    let Some(kind) = built_in.into_iter().find(|kind| kind.word().eq_ignore_ascii_case(target)) else {
+    let built_in = [Subject::Phone, Subject::Email, Subject::Link];
+    let Some(subject) = built_in.into_iter().find(|one| one.kind().word().eq_ignore_ascii_case(target))
+    else {
         return Err(format!(
             "has the unknown mask {written}. Write phone, email, link or a /pattern/ without flags, and \
              {REFUSE} after it to refuse the text"
         ));
     };
-    Ok(Mask { kind, pattern: None, refuses })
+    Ok(Mask { subject, refuses })
 }
 
 /// The error continues a sentence about the pattern.
@@ -140,7 +165,7 @@ mod tests {
     fn commas_separate_masks_except_within_a_pattern() {
         let masks = Masks::from(r"Phone, /a{1,2}\/b/:refuse,link:refuse,");
         assert_eq!(masks.problems(), [""; 0]);
-        let parsed: Vec<_> = masks.all().iter().map(|mask| (mask.kind, mask.refuses)).collect();
+        let parsed: Vec<_> = masks.all().iter().map(|mask| (mask.subject.kind(), mask.refuses)).collect();
         assert_eq!(parsed, [(MaskKind::Phone, false), (MaskKind::Pattern, true), (MaskKind::Link, true)]);
     }
 

@@ -20,8 +20,33 @@ use std::{cell::LazyCell, convert::Infallible};
 pub(super) enum Part {
     /// Clients display it.
     Text,
+    /// The name of a file. Masks leave its extension.
+    FileName,
+    /// A quote, or the sender's name. The sender has not just written it, so masks hide silently, and never
+    /// refuse.
+    Copy,
     /// A click opens it. Only masks apply, because an address contains any word by chance.
     Target,
+    /// A target in a quote.
+    CopiedTarget,
+}
+
+impl Part {
+    /// The part that a checked value is. `class` and `member` are those of the quoted message in a quote.
+    fn of(class: &str, member: &str, value: Found<'_>) -> Self {
+        let is_copy = value.member == "referMsg" || is_sender_name(value);
+        match (class, member) {
+            ("RC:ImgTextMsg", "url") if is_copy => Self::CopiedTarget,
+            ("RC:ImgTextMsg", "url") => Self::Target,
+            _ if is_copy => Self::Copy,
+            ("RC:FileMsg" | "RC:SightMsg", "name") => Self::FileName,
+            _ => Self::Text,
+        }
+    }
+
+    pub const fn is_target(self) -> bool {
+        matches!(self, Self::Target | Self::CopiedTarget)
+    }
 }
 
 /// The notice whose `data` is only a text. In the others, it can be JSON of the application.
@@ -134,8 +159,9 @@ fn rewrite(
             "referMsg" => (quoted.as_str(), value.inner),
             member => (class, member),
         };
-        if value_class == "RC:ImgTextMsg" && member == "url" {
-            return replacement(check_text(Part::Target, value.text));
+        let part = Part::of(value_class, member, value);
+        if part.is_target() {
+            return replacement(check_text(part, value.text));
         }
 
         let is_text =
@@ -146,9 +172,9 @@ fn rewrite(
         }
 
         if member == "data" && !is_displayed_data(value) && is_json_object(value.text) {
-            return rewrite_data(value.text, value_class, check_text);
+            return rewrite_data(value.text, value_class, |text| check_text(part, text));
         }
-        replacement(check_text(Part::Text, value.text))
+        replacement(check_text(part, value.text))
     })
 }
 
@@ -156,14 +182,14 @@ fn rewrite(
 fn rewrite_data(
     data: &str,
     class: &str,
-    check_text: &mut dyn FnMut(Part, &str) -> Verdict<String>,
+    mut check_text: impl FnMut(&str) -> Verdict<String>,
 ) -> Result<Option<String>, Cause> {
     json_strings::rewrite(data, |value| {
         let is_structure = value.is_name || (value.is_number && !is_displayed_data(value));
         if is_structure && class != PLAIN_NOTICE {
             return Ok(None);
         }
-        replacement(check_text(Part::Text, value.text))
+        replacement(check_text(value.text))
     })
 }
 

@@ -85,24 +85,36 @@ impl WordFilter for Words {
             return Verdict::Pass;
         }
 
-        content::check(class, content, self.max_content, |part, text| match part {
-            Part::Text => self.apply(masks, list, text, masked),
-            Part::Target => self.apply(masks, None, text, masked),
-        })
+        let check_part = |part, text: &str| self.apply(masks, list, part, text, masked);
+        content::check(class, content, self.max_content, check_part)
     }
 
     fn check_text(&self, app: &str, text: &str, masked: &mut Masked) -> Verdict<String> {
         let apps = self.apps.now();
         let masks = apps.get(app).map_or_default(|app| app.masks.all());
-        self.apply(masks, self.lists.read().get(app), text, masked)
+        self.apply(masks, self.lists.read().get(app), Part::Text, text, masked)
+    }
+
+    fn mask_file_name(&self, app: &str, name: String) -> String {
+        let apps = self.apps.now();
+        let masks = apps.get(app).map_or_default(|app| app.masks.all());
+        self.masker.hide_in_file_name(masks, name)
     }
 }
 
 impl Words {
     /// Applies masks and then words. In the other order, a replaced word could disguise an address.
-    fn apply(&self, masks: &[Mask], list: Option<&List>, text: &str, masked: &mut Masked) -> Verdict<String> {
+    fn apply(
+        &self,
+        masks: &[Mask],
+        list: Option<&List>,
+        part: Part,
+        text: &str,
+        masked: &mut Masked,
+    ) -> Verdict<String> {
+        let list = list.filter(|_| !part.is_target());
         let check_words = |text: &str| list.map_or(Verdict::Pass, |list| list.check(text, self.max_content));
-        match self.masker.check(masks, text, masked) {
+        match self.masker.check(masks, part, text, masked) {
             Verdict::Pass => check_words(text),
             Verdict::Replaced(hidden) => match check_words(&hidden) {
                 Verdict::Pass => Verdict::Replaced(hidden),

@@ -113,7 +113,8 @@ impl Joined {
     }
 }
 
-/// The links of a text, in their order.
+/// The links of a text that a replaced word would break, in their order. Masks also look for bare and spelled
+/// domains, in which words have to be replaced.
 pub(super) struct Links(Vec<Range<usize>>);
 
 impl Links {
@@ -131,9 +132,14 @@ impl Links {
 
     /// Whether a range of the text has a part of a link.
     pub fn overlap(&self, range: &Range<usize>) -> bool {
-        let next = self.0.partition_point(|link| link.end <= range.start);
-        self.0.get(next).is_some_and(|link| link.start < range.end)
+        overlaps(&self.0, range)
     }
+}
+
+/// Whether a range has a part of one of these, which are in order.
+pub(super) fn overlaps(ranges: &[Range<usize>], range: &Range<usize>) -> bool {
+    let next = ranges.partition_point(|other| other.end <= range.start);
+    ranges.get(next).is_some_and(|other| other.start < range.end)
 }
 
 /// The length of the link with which a text begins. Its host is ASCII, because Chinese text follows a link

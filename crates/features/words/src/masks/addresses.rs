@@ -23,14 +23,20 @@ const COMMON: &str = "(?:com|net|org|edu|de|ch|cn|uk)";
 const DISTINCT: &str = "(?:com|net|org|edu|gov|info|biz|io|co|uk|de|ch|cn|eu|fr|nl|ru|jp|kr|tw|hk|sg|au|nz|ca|br|\
                         mx|tr|vn|dk|se|cz|ua|xyz|vip|cc|tv|gg|ly|dev|shop|icu)";
 /// Those that count only with a path or a subdomain, because a space can be missing after a sentence.
-const AMBIGUOUS: &str = "(?:at|me|to|so|it|in|is|us|es|be|no|pl|pt|id|ai|ee|gl|im|li|app|top|site|online|store|\
-                         club|link|live|page|blog|pro|tech)";
+const AMBIGUOUS: &str =
+    "(?:at|me|it|us|es|be|pl|pt|ai|ee|gl|im|li|app|top|site|online|club|live|blog|pro|tech)";
+/// Those that count only with a path, because they also end names in code, such as `event.target.id`.
+const WORDS: &str = "(?:to|so|in|is|no|id|store|link|page)";
 /// Providers of mailboxes, before which even a plain `at` means `@`.
 const PROVIDERS: &str = "(?:gmail|googlemail|hotmail|outlook|yahoo|icloud|proton|protonmail|gmx|web|t-online|foxmail|qq|163|126|sina)";
 
 const SCHEMES: [&str; 3] = ["https://", "http://", "ftp://"];
 /// `the dot com bubble` names no site.
 const ARTICLES: [&str; 5] = ["the ", "a ", "der ", "den ", "ein "];
+/// Names of software that look like domains.
+const SOFTWARE: [&str; 4] = ["asp.net", "ado.net", "vb.net", "socket.io"];
+/// The ends of domains that are no names in code.
+const NO_CODE: [&str; 8] = ["com", "org", "edu", ".de", ".ch", ".cn", ".uk", ".co"];
 
 static EMAIL: LazyLock<Regex> = LazyLock::new(|| compiled(&email_pattern()));
 static LINK_START: LazyLock<Regex> = LazyLock::new(|| compiled(&link_pattern()));
@@ -42,7 +48,7 @@ pub(super) fn email_pattern() -> String {
         format!(r"{AT}{domain}{SPELLED_DOT}{COMMON}"),
         format!(r"{AT}(?:{LABEL}\.){{1,5}}[a-z]{{2,}}"),
         format!(r" at {domain}{SPELLED_DOT}{COMMON}"),
-        format!(r"(?: at | @|@ |#){PROVIDERS}{dot}(?:{DISTINCT}|{AMBIGUOUS})"),
+        format!(r"(?:{AT}| at | @|@ |#){PROVIDERS}{dot}(?:{DISTINCT}|{AMBIGUOUS}|{WORDS})"),
         format!(r"@{PROVIDERS}"),
         r"[0-9] at (?:gmail|hotmail|gmx)".to_owned(),
     ];
@@ -58,7 +64,7 @@ pub(super) fn link_pattern() -> String {
         format!(r"{END}www\.(?:[^\s!-~]+|{LABEL})\.{LABEL}"),
         format!(r"{LABEL}(?:(?:\.|{SPELLED_DOT}){LABEL}){{0,3}}{SPELLED_DOT}{COMMON}{END}"),
         format!(r"{labels}{DISTINCT}{END}"),
-        format!(r"{labels}{AMBIGUOUS}/[a-z0-9@+]"),
+        format!(r"{labels}(?:{AMBIGUOUS}|{WORDS})/[a-z0-9@+]"),
         format!(r"{LABEL}\.{LABEL}\.{AMBIGUOUS}{END}"),
     ];
     starts.join("|")
@@ -80,8 +86,8 @@ pub(super) fn links(folded: &str, emails: &[Range<usize>]) -> Vec<Range<usize>> 
         let is_name = folded[..found.start()].ends_with('@') || super::overlaps(emails, &found.range());
 
         at = found.end();
-        if is_clickable || !(is_prose || is_name) {
-            let rest = &folded[at..];
+        let rest = &folded[at..];
+        if is_clickable || !(is_prose || is_name || is_code(head, rest)) {
             if is_clickable || head.contains('/') || rest.starts_with(['/', '?', ':', '.']) {
                 at += tail_length(rest);
             }
@@ -89,6 +95,20 @@ pub(super) fn links(folded: &str, emails: &[Range<usize>]) -> Vec<Range<usize>> 
         }
     }
     links
+}
+
+/// Whether a domain without a scheme is a name in code, such as `log.info(…)`, `java.io.File` or `System.Net;`.
+/// `rest` is the text after it.
+fn is_code(domain: &str, rest: &str) -> bool {
+    let has_path = domain.contains('/') || rest.starts_with('/');
+    if has_path || NO_CODE.iter().any(|end| domain.ends_with(end)) {
+        return false;
+    }
+
+    // Two more letters are a country, as in `example.net.au`.
+    let is_member = matches!(rest.as_bytes(), [b'.', b'a'..=b'z', b'a'..=b'z', b'a'..=b'z', ..]);
+    let ends_statement = matches!(rest.as_bytes(), [b';'] | [b';', b'\r' | b'\n', ..]);
+    rest.starts_with('(') || is_member || ends_statement || SOFTWARE.contains(&domain)
 }
 
 /// How much of a text continues a link. A bracket that the link has not opened ends it, and punctuation at

@@ -11,6 +11,10 @@ const ZEROS: [u32; 12] =
     [0x660, 0x6f0, 0x966, 0x9e6, 0xa66, 0xae6, 0xbe6, 0xe50, 0x1040, 0x2775, 0x277f, 0x2789];
 const KEYCAP: char = '\u{20e3}';
 
+/// The contents of a class of common characters for which the built-in masks need no folding, apart from the
+/// case of ASCII. They stay as they are, or become punctuation that no built-in pattern names.
+pub(super) const PLAIN: &str = r"\t-\r -~£§°À-žΑ-ӿء-ي‘-‟€☀-❧、-ヿ一-鿿가-힣，！？；🌀-\u{1faff}";
+
 pub(super) fn fold(text: &str) -> String {
     // Unlike `all`, `fold` has no early exit, so the compiler checks many bytes at a time.
     if text.bytes().fold(true, |all, byte| all & matches!(byte, b'\t'..=b'\r' | b' '..=b'~')) {
@@ -28,7 +32,7 @@ fn push(out: &mut String, c: char) {
         '，' => out.push(','),
         // Shortcuts for the letters of the main scripts.
         'À'..='ž' | 'Α'..='ӿ' | 'ء'..='ي' | '、'..='ヿ' | '一'..='鿿' | '가'..='힣' => {
-            out.push(c)
+            out.push(c);
         }
         _ => push_rare(out, c),
     }

@@ -1,17 +1,20 @@
 //! Masks hide or refuse phone numbers, email addresses, links and an app's own patterns (`docs/masking.md`).
 //!
-//! One scan of its [`folded`] form rules out most texts. In the others, each kind is searched, and what
-//! is found is mapped back to the characters of the text.
+//! One scan rules out most texts, without a copy. In the others, each kind is searched in the [`folded`] form,
+//! and what is found is mapped back to the characters of the text.
 
 mod addresses;
 mod digits;
 mod folded;
+mod own_files;
 mod phones;
 
+use crate::{content::Part, matching::overlaps};
 use folded::{Origins, blank, fold};
-use hongyan_config::masks::Mask;
+use hongyan_config::masks::{Mask, Subject};
 use hongyan_core::text::MaskKind;
 use hongyan_interfaces::words::{Cause, Masked, Verdict};
+use own_files::OwnFiles;
 use regex::Regex;
 use std::{ops::Range, sync::LazyLock};
 
@@ -21,52 +24,93 @@ const HIDDEN: &str = "•••";
 const MAX_MATCHES: usize = 100;
 /// How often the marks of Markdown are removed. Escapes can turn into new marks.
 const MAX_MARKDOWN_DEPTH: usize = 3;
+/// The characters with which Markdown can conceal something.
+const MARKS: &str = r"*_~`[\&<";
+/// Draws the characters after it from right to left, so that a reversed number reads as the true one.
+const OVERRIDE: char = '\u{202e}';
+const MAX_EXTENSION_BYTES: usize = 5;
 
 /// Matches every folded text in which a built-in mask finds something.
-static HINT: LazyLock<Regex> = LazyLock::new(|| {
-    compiled(&[addresses::email_pattern(), addresses::link_pattern(), digits::hint_pattern()].join("|"))
+static HINT: LazyLock<Regex> = LazyLock::new(|| compiled(&hint_pattern()));
+/// Matches every text that a built-in mask changes: one with a hint, a mark, or a character that needs folding.
+static SUSPECT: LazyLock<Regex> = LazyLock::new(|| {
+    compiled(&format!("(?i:{})|[{}]|[^{}]", hint_pattern(), regex::escape(MARKS), folded::PLAIN))
 });
+
+fn hint_pattern() -> String {
+    [addresses::email_pattern(), addresses::link_pattern(), digits::hint_pattern()].join("|")
+}
 
 fn compiled(pattern: &str) -> Regex {
     Regex::new(pattern).expect("the built-in patterns are valid")
 }
 
-/// Whether a range has a part of one of these, which are in order.
-fn overlaps(ranges: &[Range<usize>], range: &Range<usize>) -> bool {
-    let next = ranges.partition_point(|other| other.end <= range.start);
-    ranges.get(next).is_some_and(|other| other.start < range.end)
+const fn pattern_of(mask: &Mask) -> Option<&Regex> {
+    match &mask.subject {
+        Subject::Pattern(pattern) => Some(pattern),
+        Subject::Phone | Subject::Email | Subject::Link => None,
+    }
 }
 
 /// A part of a text, and the mask that has found it.
 type Finding<'a> = (Range<usize>, &'a Mask);
 
+/// What the masks have found in a text.
+#[derive(Default)]
+struct Found {
+    /// The kinds that are hidden in the result.
+    hidden: Masked,
+    /// The first kind whose mask refuses.
+    refused: Option<MaskKind>,
+}
+
 /// Applies the masks of any app.
 pub(super) struct Masker {
-    /// Matches the folded links of uploaded files, which no mask touches.
-    own_file: Regex,
+    own_files: OwnFiles,
 }
 
 impl Masker {
     /// `bases`: the public addresses with which the links of uploaded files begin. Empty ones are ignored.
     pub fn new(bases: &[&str]) -> Self {
-        let configured = bases.iter().filter(|base| !base.is_empty());
-        let mut bases: Vec<_> =
-            configured.map(|base| regex::escape(&fold(base.trim_end_matches('/')))).collect();
-        bases.push(r"https?://(?:localhost|127\.0\.0\.1)(?::[0-9]+)?".into());
-        Self { own_file: compiled(&format!("(?:{})/v1/files/[0-9a-f]{{32}}", bases.join("|"))) }
+        Self { own_files: OwnFiles::new(bases) }
     }
 
     /// Checks a text, and adds the kinds that it hides to `masked`. If the marks of Markdown conceal something,
     /// as in `ann@**example**.com`, the result lacks all marks.
-    pub fn check(&self, masks: &[Mask], text: &str, masked: &mut Masked) -> Verdict<String> {
-        if masks.is_empty() {
-            return Verdict::Pass;
+    pub fn check(&self, masks: &[Mask], part: Part, text: &str, masked: &mut Masked) -> Verdict<String> {
+        let mut found = Found::default();
+        let hidden = match part {
+            Part::FileName => self.hide_before_extension(masks, text, &mut found),
+            Part::Text | Part::Copy | Part::Target | Part::CopiedTarget => self.hide(masks, text, &mut found),
+        };
+        let Some(hidden) = hidden else { return Verdict::Pass };
+
+        if !matches!(part, Part::Copy | Part::CopiedTarget) {
+            if let Some(kind) = found.refused {
+                return Verdict::Blocked(Cause::Mask(kind));
+            }
+            masked.extend(found.hidden);
         }
-        match self.hide_in_markdown(masks, text, masked, MAX_MARKDOWN_DEPTH) {
-            Ok(None) => Verdict::Pass,
-            Ok(Some(text)) => Verdict::Replaced(text),
-            Err(kind) => Verdict::Blocked(Cause::Mask(kind)),
+        Verdict::Replaced(hidden)
+    }
+
+    /// Hides also what a mask refuses.
+    pub fn hide_in_file_name(&self, masks: &[Mask], name: String) -> String {
+        self.hide_before_extension(masks, &name, &mut Found::default()).unwrap_or(name)
+    }
+
+    fn hide_before_extension(&self, masks: &[Mask], name: &str, found: &mut Found) -> Option<String> {
+        let (stem, extension) = split_extension(name);
+        Some(self.hide(masks, stem, found)? + extension)
+    }
+
+    /// The text without what any mask finds. `None` if it stays as it is.
+    fn hide(&self, masks: &[Mask], text: &str, found: &mut Found) -> Option<String> {
+        let has_pattern = masks.iter().any(|mask| pattern_of(mask).is_some());
+        if masks.is_empty() || !(has_pattern || SUSPECT.is_match(text)) {
+            return None;
         }
+        self.hide_in_markdown(masks, text, found, MAX_MARKDOWN_DEPTH)
     }
 
     /// Hides what the text has, and then what its plain form has, up to `depth` times.
@@ -74,34 +118,42 @@ impl Masker {
         &self,
         masks: &[Mask],
         text: &str,
-        masked: &mut Masked,
+        found: &mut Found,
         depth: usize,
-    ) -> Result<Option<String>, MaskKind> {
-        let hidden = hide(text, self.find(masks, text)?, masked)?;
+    ) -> Option<String> {
+        if text.contains(OVERRIDE) {
+            let upright = text.replace(OVERRIDE, "");
+            return self.hide_in_markdown(masks, &upright, found, depth).or(Some(upright));
+        }
+        let Some(findings) = self.find(masks, text) else {
+            found.refused.get_or_insert(MaskKind::Pattern);
+            return Some(HIDDEN.into());
+        };
+
+        let hidden = replace(text, findings, found);
         let source = hidden.as_deref().unwrap_or(text);
-        let is_mark = |byte| matches!(byte, b'*' | b'_' | b'~' | b'`' | b'[' | b'\\' | b'&' | b'<');
-        if depth == 0 || !source.bytes().fold(false, |any, byte| any | is_mark(byte)) {
-            return Ok(hidden);
+        if depth == 0 || !source.contains(|c| MARKS.contains(c)) {
+            return hidden;
         }
 
         // Other clients take stars for marks where the chat page shows them.
         let plain = hongyan_plain::plain_form(source).replace("**", "");
         if plain == source {
-            return Ok(hidden);
+            return hidden;
         }
-        Ok(self.hide_in_markdown(masks, &plain, masked, depth - 1)?.or(hidden))
+        self.hide_in_markdown(masks, &plain, found, depth - 1).or(hidden)
     }
 
-    /// What the masks find. Fails if a pattern has too many matches.
-    fn find<'a>(&self, masks: &'a [Mask], text: &str) -> Result<Vec<Finding<'a>>, MaskKind> {
+    /// What the masks find. `None` if a pattern has too many matches.
+    fn find<'a>(&self, masks: &'a [Mask], text: &str) -> Option<Vec<Finding<'a>>> {
         let folded = fold(text);
         let is_match = |pattern: &Regex| pattern.is_match(text) || pattern.is_match(&folded);
-        let has_hint = masks.iter().any(|mask| mask.pattern.is_none()) && HINT.is_match(&folded);
-        if !has_hint && !masks.iter().filter_map(|mask| mask.pattern.as_ref()).any(is_match) {
-            return Ok(Vec::new());
+        let has_hint = masks.iter().any(|mask| pattern_of(mask).is_none()) && HINT.is_match(&folded);
+        if !has_hint && !masks.iter().filter_map(pattern_of).any(is_match) {
+            return Some(Vec::new());
         }
 
-        let own_files: Vec<_> = self.own_file.find_iter(&folded).map(|link| link.range()).collect();
+        let own_files = self.own_files.links(&folded);
         let folded = blank(&folded, own_files.iter().cloned());
         let emails = addresses::emails(&folded);
         let links = addresses::links(&folded, &emails);
@@ -109,16 +161,15 @@ impl Masker {
 
         let mut findings = Vec::new();
         for mask in masks {
-            let ranges = match (&mask.pattern, mask.kind) {
-                (Some(pattern), _) => {
+            let ranges = match &mask.subject {
+                Subject::Pattern(pattern) => {
                     // The pattern can name characters that folding changes, such as `：`.
                     findings.extend(matches(pattern, text)?.into_iter().map(|range| (range, mask)));
                     matches(pattern, &folded)?
                 }
-                (None, MaskKind::Phone) => phones::phones(&folded, &links),
-                (None, MaskKind::Email) => emails.clone(),
-                (None, MaskKind::Link) => links.clone(),
-                (None, MaskKind::Pattern) => Vec::new(),
+                Subject::Phone => phones::phones(&folded, &links),
+                Subject::Email => emails.clone(),
+                Subject::Link => links.clone(),
             };
             findings.extend(ranges.iter().map(|range| (origins.original(range), mask)));
         }
@@ -128,24 +179,36 @@ impl Masker {
             let next = own_files.partition_point(|link| link.end < range.end);
             own_files.get(next).is_none_or(|link| link.start > range.start)
         });
-        Ok(findings)
+        Some(findings)
     }
 }
 
-fn matches(pattern: &Regex, text: &str) -> Result<Vec<Range<usize>>, MaskKind> {
+/// Splits a file's name before the dot of its extension. The end of `ann@example.org` is no extension.
+fn split_extension(name: &str) -> (&str, &str) {
+    let Some((stem, end)) = name.rsplit_once('.') else { return (name, "") };
+    let is_extension = end.len() <= MAX_EXTENSION_BYTES
+        && end.bytes().all(|byte| byte.is_ascii_alphanumeric())
+        && end.bytes().any(|byte| byte.is_ascii_alphabetic());
+    let is_host = |host: &str| host.starts_with(char::is_alphabetic) && !host.contains('.');
+    let is_domain = ["com", "net", "de", "cn", "uk"].iter().any(|domain| domain.eq_ignore_ascii_case(end))
+        || stem.rsplit_once('@').is_some_and(|(_, host)| is_host(host));
+    if is_extension && !is_domain { name.split_at(stem.len()) } else { (name, "") }
+}
+
+/// `None` if there are too many.
+fn matches(pattern: &Regex, text: &str) -> Option<Vec<Range<usize>>> {
     let mut ranges: Vec<_> = pattern.find_iter(text).take(MAX_MATCHES + 1).map(|hit| hit.range()).collect();
     if ranges.len() > MAX_MATCHES {
-        return Err(MaskKind::Pattern);
+        return None;
     }
     ranges.retain(|range| !range.is_empty());
-    Ok(ranges)
+    Some(ranges)
 }
 
-/// Replaces the findings, and those that overlap together. `None` if there are none. Fails if one of their
-/// masks refuses.
-fn hide(text: &str, mut findings: Vec<Finding<'_>>, masked: &mut Masked) -> Result<Option<String>, MaskKind> {
+/// Replaces the findings, and those that overlap together. `None` if there are none.
+fn replace(text: &str, mut findings: Vec<Finding<'_>>, found: &mut Found) -> Option<String> {
     if let Some((_, mask)) = findings.iter().find(|(_, mask)| mask.refuses) {
-        return Err(mask.kind);
+        found.refused.get_or_insert(mask.subject.kind());
     }
     findings.sort_by_key(|(range, _)| (range.start, std::cmp::Reverse(range.end)));
 
@@ -156,11 +219,11 @@ fn hide(text: &str, mut findings: Vec<Finding<'_>>, masked: &mut Masked) -> Resu
             out.extend([&text[copied..range.start], HIDDEN]);
         }
         if range.end > copied {
-            masked.insert(mask.kind);
+            found.hidden.insert(mask.subject.kind());
             copied = range.end;
         }
     }
-    Ok((copied > 0).then(|| out + &text[copied..]))
+    (copied > 0).then(|| out + &text[copied..])
 }
 
 #[cfg(test)]

@@ -50,7 +50,7 @@ static PHONE_CUE: LazyLock<Regex> = LazyLock::new(|| {
 
 static OTHER_CUE: LazyLock<Regex> = LazyLock::new(|| {
     compiled(
-        r"(?-u:\b)(?:order|invoice|tracking|booking|ref|reference|serial|account|ticket|id|code|isbn|ean|sku|zip|plz|blz|version|(?:bestell|rechnung|auftrag|konto|artikel)[a-z]*|[a-z]+(?:nummer|nr|code|stand))(?-u:\b)|订单|訂單|单号|编号|編號|学号|工号|卡号|账号|流水|发票|代码|验证码|会议",
+        r"(?-u:\b)(?:order|invoice|tracking|booking|ref|reference|serial|account|ticket|id|code|isbn|ean|sku|zip|plz|blz|version|(?:bestell|rechnung|auftrag|konto|artikel)[a-z]*|[a-z]+(?:nummer|nr|code|stand))(?-u:\b)|订单|訂單|单号|编号|編號|学号|工号|卡号|账号|流水|发票|代码|验证码|会议|(?:图片|视频|截图|录音)_",
     )
 });
 
@@ -191,9 +191,9 @@ impl Candidate<'_> {
         }
 
         let is_spelled = sizes.iter().filter(|size| **size == 1).count() >= 3;
-        // People count, and laugh with 2333333333.
-        let is_play =
-            (is_spelled && "012345678910".contains(digits)) || digits[1..].trim_matches('3').is_empty();
+        // People count, laugh with 2333333333, and cheer with 6666666666.
+        let is_repeated = digits.as_bytes()[1..].array_windows().all(|[one, next]| one == next);
+        let is_play = is_repeated || (is_spelled && "012345678910".contains(digits));
         // The first group is an area code, unless the number is in French pairs or in single digits.
         let is_grouped = sizes[0] >= 3 || sizes.len() <= 3 || sizes == [2; 5] || sizes.len() == digits.len();
         let is_likely = match digits.as_bytes() {

@@ -8,7 +8,7 @@ const FILE: &str = "https://im.example.com/v1/files/0171392001200171392001200171
 static MASKER: LazyLock<Masker> = LazyLock::new(|| Masker::new(&["https://im.example.com/", ""]));
 
 fn check(masks: &str, text: &str) -> Verdict<String> {
-    MASKER.check(Masks::from(masks).all(), text, &mut Masked::new())
+    MASKER.check(Masks::from(masks).all(), Part::Text, text, &mut Masked::new())
 }
 
 /// What readers see.
@@ -71,8 +71,72 @@ fn markdown_conceals_nothing_and_stays_if_it_can() {
 fn only_the_links_of_own_files_stay() {
     let text = format!("{FILE}?download and ![]({FILE})");
     assert_eq!(check("phone,link,/[0-9]{9}/", &text), Verdict::Pass);
-    assert_eq!(shown(ALL, &FILE.replace("im.", "other.")), HIDDEN);
+    assert_eq!(check(ALL, &FILE.replace("https://im.example.com", "http://localhost:8080")), Verdict::Pass);
+    for host in ["other.example.com", "im.example.com.example", "localhost.example", "localhost/13800138000"]
+    {
+        assert_eq!(shown(ALL, &FILE.replace("im.example.com", host)), HIDDEN, "{host}");
+    }
     assert_eq!(shown(ALL, &format!("{FILE}?0171-3920012")), format!("{FILE}?•••"));
+}
+
+#[test]
+fn names_in_code_are_no_links() {
+    for text in [
+        "console.info(a) and df.info()",
+        "e.target.id",
+        "import java.io.File;\nusing System.Net;\nimport java.net.URL;",
+        "We use ASP.NET and socket.io",
+    ] {
+        assert_eq!(check(ALL, text), Verdict::Pass, "{text}");
+    }
+    for link in ["example.net.au", "example.io/a(b)", "ann.example.app", "s.id/ann", "asp.net/ann"] {
+        assert_eq!(shown(ALL, link), HIDDEN, "{link}");
+    }
+    assert_eq!(shown(ALL, "example.com（便宜）, example.net; it is"), "•••（便宜）, •••; it is");
+}
+
+#[test]
+fn the_name_of_a_file_keeps_its_extension_and_its_timestamp() {
+    let masks = Masks::from("phone,email:refuse,link");
+    let masked = |name: &str| MASKER.hide_in_file_name(masks.all(), name.into());
+    for name in [
+        "微信视频_20270109153012.mp4",
+        "微信图片_2027-01-09_153012_123.jpg",
+        "logo@2x.png",
+        "main.cc",
+        "a.org",
+    ] {
+        assert_eq!(masked(name), name);
+    }
+    assert_eq!(masked("cv ann@example.com.pdf"), "cv •••.pdf");
+    assert_eq!(masked("微信图片_13800138000.jpg"), "微信图片_•••.jpg");
+    for name in ["ann@example.org", "example.com", "0171.392.0012"] {
+        assert_eq!(masked(name), HIDDEN, "{name}");
+    }
+}
+
+#[test]
+fn an_override_of_the_direction_is_removed() {
+    for text in ["\u{202e}2100293 1710", "&#x202e;2100293 1710"] {
+        assert_eq!(shown(ALL, text), "2100293 1710", "{text}");
+    }
+}
+
+#[test]
+fn the_first_scan_passes_ordinary_texts_and_no_character_that_needs_folding() {
+    for text in ["See you at 4:30, OK? 👍", "Ich könnte für 120 € „morgen“ kommen.", "你好，请问还在吗？"]
+    {
+        assert!(!SUSPECT.is_match(text), "{text}");
+    }
+
+    let all: String = ('\0'..=char::MAX).collect();
+    for character in compiled(&format!("[{}]", folded::PLAIN)).find_iter(&all).map(|one| one.as_str()) {
+        let folded = fold(character);
+        assert!(
+            folded == character.to_ascii_lowercase() || [",", "!", "?", ";"].contains(&&*folded),
+            "{character}"
+        );
+    }
 }
 
 #[test]
