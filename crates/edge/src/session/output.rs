@@ -18,6 +18,9 @@ use hongyan_hub::Encoded;
 use hongyan_interfaces::words::Masked;
 use std::sync::atomic::Ordering;
 
+/// The feature level from which all nodes keep the details of a refusal from the console's role `read`.
+const DETAILS_LEVEL: u32 = 7;
+
 /// A session ends when the backlog of its outbox exceeds this many times `limits.outbox`. The state machine
 /// stops sending entries much earlier, so most of these bytes are responses to the client's own requests.
 const MAX_OUTBOX_FACTOR: usize = 4;
@@ -180,7 +183,8 @@ impl Session {
     pub(crate) fn remember(&self, error: &ClientError) {
         // The error of the JSON parser can quote the frame, so its text is not recorded.
         let message = if error.code == Code::BadFrame { "a frame is invalid" } else { &error.message };
-        let message = error.for_operators.as_deref().unwrap_or(message);
+        let details = error.for_operators.as_deref().filter(|_| self.edge.hub.level() >= DETAILS_LEVEL);
+        let message = details.unwrap_or(message);
         self.edge.refusals.add_request(&self.client.user, self.hub.now(), error.code, message);
     }
 

@@ -87,10 +87,7 @@ impl ClusterApps {
         let Some(change) = change()? else { return Ok(()) };
 
         match self.after_change(key, change)? {
-            Some(stored) => {
-                self.check_masks(&stored.app).await?;
-                self.write_app(key, &stored).await?;
-            }
+            Some(stored) => self.write_app(key, &stored).await?,
             None => self.unshare(key).await?,
         }
         info!(app = key, "an app of the cluster was changed");
@@ -99,16 +96,6 @@ impl ClusterApps {
         // The change itself has succeeded. After a failure here, `follow_files` tries again.
         let _ = self.save(key).await;
         Ok(())
-    }
-
-    /// Refuses new masks while a node would ignore them. Other changes stay possible, such as a new secret.
-    async fn check_masks(&self, app: &config::App) -> anyhow::Result<()> {
-        let is_unchanged = self.state.lock().current(&app.key).is_ok_and(|old| old.app.masks == app.masks);
-        if is_unchanged || app.masks.is_empty() {
-            return Ok(());
-        }
-        let required = self.hub.require_level(config::masks::LEVEL).await;
-        required.map_err(crate::ActionError::from).context("masks need release 0.7 on all nodes")
     }
 
     /// What the cluster stores after a change. `None` if it no longer stores the app. Fails if the change is

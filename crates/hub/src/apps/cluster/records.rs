@@ -103,6 +103,14 @@ impl ClusterApps {
     }
 
     pub(super) async fn write_app(&self, key: &str, stored: &Stored) -> anyhow::Result<()> {
+        // An older node would ignore the masks, and drop them with its next change of the app.
+        if !stored.app.masks.is_empty() {
+            let required = self.hub.require_level(hongyan_config::masks::LEVEL).await;
+            let why = "masks need release 0.7 on all nodes. Upgrade them, or remove the app's masks";
+            required
+                .map_err(|refused| anyhow::Error::from(crate::ActionError::from(refused)).context(why))?;
+        }
+
         let sealed = self.cipher.seal(key, stored.encode(self.hub.level())?)?;
         self.write_records(key, Some(sealed)).await
     }
