@@ -194,7 +194,7 @@
  *   unreachable: string[]},
  *   'messages.why': Why,
  *   'messages.content': PushTexts & {content: string, edited?: number, reactions?: Reaction[]},
- *   'usage.get': {days: UsageDay[], total: Figures},
+ *   'usage.get': {days: UsageDay[], total: Figures, unreachable: string[]},
  *   'apps.show': {key: string, isStored: boolean, settings: Setting[], webhooks: Webhook[], warnings?: string[],
  *     lacksRelay: boolean},
  *   'apps.secrets': {secret: string, settings: Setting[]},

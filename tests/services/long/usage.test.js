@@ -50,7 +50,7 @@ test('a session over midnight counts on both days, and the figures are kept for 
     };
     return () => Promise.all([midnight - DAY, midnight].map(dayOf).map(ofDay));
   }
-  async function visitLater(days, ...command) {
+  async function restartLater(days, ...command) {
     await node.stop('SIGTERM');
     setAhead((days * DAY) / 1000);
     if (command.length > 0) {
@@ -60,8 +60,8 @@ test('a session over midnight counts on both days, and the figures are kept for 
       );
       assert.equal(code, 0, err);
     }
+    // The app stays idle, so it gets no new record.
     await node.start();
-    (await Device.connect(node, 'bo')).close();
     await job(node, 'usage').run();
     return (await activeUsers())();
   }
@@ -72,9 +72,9 @@ test('a session over midnight counts on both days, and the figures are kept for 
   assert.deepEqual(await read(), [1, 1]);
   ann.close();
 
-  assert.deepEqual(await visitLater(700, 'repair', '--accept-clock'), [1, 1]);
-  assert.deepEqual(await visitLater(740), [1, 1], 'a clock that has leapt deletes nothing');
-  assert.deepEqual(await visitLater(741, 'repair', '--accept-clock'), [0, 0]);
+  assert.deepEqual(await restartLater(700, 'repair', '--accept-clock'), [1, 1]);
+  assert.deepEqual(await restartLater(740), [1, 1], 'a clock that has leapt deletes nothing');
+  assert.deepEqual(await restartLater(741, 'repair', '--accept-clock'), [0, 0]);
 });
 
 test('the figures survive retention, an erasure and a purge', async (t) => {
@@ -102,6 +102,10 @@ test('a node that has lost its disk counts nothing twice, and overwrites nothing
   await west.stop();
   rmSync(west.data, { recursive: true });
   assert.deepEqual(await recentUsage(east), expected);
+  const link = (await east.command('console')).text.match(/#link=(\S+)/)[1];
+  const admin = await administrator({ admin: east.admin, commands: { link: () => link } });
+  const { unreachable } = await admin.call('usage.get', { app: 'test', month: dayOf(Date.now()).slice(0, 7) });
+  assert.deepEqual(unreachable, [west.name]);
 
   await west.start();
   await west.publish('shop', 'ann', 'From the new disk');

@@ -8,6 +8,7 @@ import { valueTicks } from '../model/chart.js';
 import { daysSoFar, FIGURES, recentMonths } from '../model/usage.js';
 import { button, choice } from '../parts/form.js';
 import { card, facts, heading, hint, table } from '../parts/layout.js';
+import { unreachableNote } from '../parts/people.js';
 import { downloadCsv } from '../parts/transfer.js';
 import { svgText } from './map.js';
 
@@ -33,7 +34,7 @@ const chosen = (event) => /** @type {HTMLSelectElement} */ (event.target).value;
 export async function usageView(view) {
   const months = recentMonths(Date.now());
   const month = view.params.month ?? months[0];
-  const { days, total } = await view.call('usage.get', { month });
+  const { days, total, unreachable } = await view.call('usage.get', { month });
   const shown = daysSoFar(days, Date.now());
 
   const options = [...new Set([...months, month])].map((one) => [one, date(one, { year: 'numeric', month: 'long' })]);
@@ -46,6 +47,7 @@ export async function usageView(view) {
     h(
       'div',
       { class: 'stack usage' },
+      unreachableNote(unreachable),
       card('', choice(t('usage.month'), 'month', options, { value: month, onchange }), totals, hint(t('usage.hint'))),
       chartCard(days),
       card(t('usage.days'), dayTable(shown)),

@@ -132,7 +132,7 @@ impl Call {
     }
 
     /// The names of the nodes that are not linked, or get no data from this one.
-    async fn unreachable(&self) -> Vec<String> {
+    pub(super) async fn unreachable(&self) -> Vec<String> {
         let mut away = self.hub.unlinked().await.unwrap_or_default();
         away.extend(self.hub.status().await.unwrap_or_default().held);
         away.into_iter().map(|node| self.parts.node_name(node)).collect()

@@ -37,7 +37,7 @@ call! {
 
 impl Get {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        let report = context.services.usage.report(&context.app.key, self.period()?).await?;
+        let report = context.services.usage.report(&context.hub, &context.app.key, self.period()?).await?;
         Ok(Fields::none().with("days", json!(report.days)).with("total", json!(report.total)))
     }
 

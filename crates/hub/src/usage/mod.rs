@@ -24,7 +24,7 @@ use futures_util::future::join_all;
 use hongyan_core::{
     calls,
     log::{Item, Table},
-    model::UserKey,
+    model::{NodeId, UserKey},
     read::{self, View, records},
     store::Result,
 };
@@ -38,7 +38,7 @@ const SERVICE: Service = Service::Usage;
 /// How long a report waits for another node. After that, the records of that node count as they are.
 const PEER_TIMEOUT: Duration = Duration::from_secs(2);
 /// The number of records in one read of the store.
-const PAGE: usize = 64;
+const PAGE: usize = 16;
 
 /// The tallies of sheets, with their names.
 type Tallies = Vec<(Arc<str>, Tally)>;
@@ -50,6 +50,9 @@ pub struct Report {
     pub days: Vec<DayReport>,
     /// The whole period. Each user counts once.
     pub total: Figures,
+    /// The linked nodes that have not answered. What they have not saved is missing.
+    #[serde(skip)]
+    pub silent: Vec<NodeId>,
 }
 
 /// The usage of an app on one day.
@@ -74,27 +77,30 @@ impl Usage {
     /// Answers other nodes from now on. Nothing is saved until [`Self::run`].
     #[must_use]
     pub fn new(hub: &Hub, peers: &PeerCalls) -> Arc<Self> {
-        let usage = Arc::new(Self { hub: hub.clone(), peers: peers.clone(), saving: Default::default() });
-
-        let answering = usage.clone();
+        let answering = hub.clone();
         peers.answer(SERVICE, move |_, (app, period): (String, Period)| {
-            let usage = answering.clone();
-            async move { usage.own_tallies(&app, period).await }
+            let hub = answering.clone();
+            async move { own_tallies(&hub, &app, period).await }
         });
-        usage
+        Arc::new(Self { hub: hub.clone(), peers: peers.clone(), saving: Default::default() })
     }
 
-    /// What all nodes have counted for an app.
-    pub async fn report(&self, app: &str, period: Period) -> Result<Report> {
+    /// What all nodes have counted for an app. The reads count for the quota of `reader`.
+    pub async fn report(&self, reader: &Hub, app: &str, period: Period) -> Result<Report> {
         let request = (app, period);
-        let ask = |node| self.peers.call::<_, Tallies>(node, SERVICE, &request, PEER_TIMEOUT);
-        let answers = join_all(self.peers.linked().into_iter().map(ask)).await;
+        let nodes = self.peers.linked();
+        let ask = |node: &NodeId| self.peers.call::<_, Tallies>(*node, SERVICE, &request, PEER_TIMEOUT);
+        let answers = join_all(nodes.iter().map(ask)).await;
 
-        let mut current = BTreeMap::from_iter(self.own_tallies(app, period).await);
-        current.extend(answers.into_iter().flatten().flatten());
-
-        let owner = UserKey::of_app(app);
-        let by_day = self.hub.read(move |view| tallies_by_day(view, &owner, period, &current)).await?;
+        let mut current = BTreeMap::from_iter(own_tallies(&self.hub, app, period).await);
+        let mut silent = Vec::new();
+        for (node, answer) in nodes.into_iter().zip(answers) {
+            match answer {
+                Ok(tallies) => current.extend(tallies),
+                Err(_) => silent.push(node),
+            }
+        }
+        let by_day = tallies_by_day(reader, app, period, &current).await?;
 
         let mut total = Tally::default();
         by_day.values().for_each(|tally| total.add(tally));
@@ -102,30 +108,30 @@ impl Usage {
             day: day.to_string(),
             figures: by_day.get(&day).map_or_default(Tally::figures),
         });
-        Ok(Report { days: days.collect(), total: total.figures() })
+        Ok(Report { days: days.collect(), total: total.figures(), silent })
+    }
+}
+
+async fn own_tallies(hub: &Hub, app: &str, period: Period) -> Tallies {
+    // After an error, the calls stay in the meter for the next attempt.
+    let _ = count_calls(hub).await;
+    hub.meter().tallies(app, period)
+}
+
+/// Reads and counts the lengths of the calls that have ended at this node.
+async fn count_calls(hub: &Hub) -> Result<()> {
+    let ends = hub.meter().call_ends();
+    if ends.is_empty() {
+        return Ok(());
     }
 
-    async fn own_tallies(&self, app: &str, period: Period) -> Tallies {
-        // After an error, the calls stay in the meter for the next attempt.
-        let _ = self.count_calls().await;
-        self.hub.meter().tallies(app, period)
+    let read = hub.read(move |view| {
+        ends.iter().map(|end| Ok((end.id, call_length(view, end)?))).collect::<Result<Vec<_>>>()
+    });
+    for (end, length) in read.await? {
+        hub.meter().count_call(end, length);
     }
-
-    /// Reads and counts the lengths of the calls that have ended at this node.
-    async fn count_calls(&self) -> Result<()> {
-        let ends = self.hub.meter().call_ends();
-        if ends.is_empty() {
-            return Ok(());
-        }
-
-        let read = self.hub.read(move |view| {
-            ends.iter().map(|end| Ok((end.id, call_length(view, end)?))).collect::<Result<Vec<_>>>()
-        });
-        for (end, length) in read.await? {
-            self.hub.meter().count_call(end, length);
-        }
-        Ok(())
-    }
+    Ok(())
 }
 
 fn call_length(view: View<'_>, end: &Item) -> Result<Option<Duration>> {
@@ -134,9 +140,9 @@ fn call_length(view: View<'_>, end: &Item) -> Result<Option<Duration>> {
 }
 
 /// Adds up the records of a period. The tallies in `current` replace the records with their names.
-fn tallies_by_day(
-    view: View<'_>,
-    owner: &UserKey,
+async fn tallies_by_day(
+    reader: &Hub,
+    app: &str,
     period: Period,
     current: &BTreeMap<Arc<str>, Tally>,
 ) -> Result<BTreeMap<Day, Tally>> {
@@ -154,8 +160,11 @@ fn tallies_by_day(
 
     let mut after: Arc<str> = period.first.to_string().into();
     loop {
-        let page =
-            records::page::<Tally>(view, Table::USAGE, Some(owner.app()), Some((owner, &*after)), PAGE)?;
+        let owner = UserKey::of_app(app);
+        let read = reader.read(move |view| {
+            records::page::<Tally>(view, Table::USAGE, Some(owner.app()), Some((&owner, &*after)), PAGE)
+        });
+        let page = read.await?;
         for record in page.iter().filter(|record| !current.contains_key(&record.name)) {
             add(&record.name, &record.value);
         }
