@@ -10,13 +10,17 @@
  *   with the same replacement or with another one
  */
 
-/** Spellings with the same key are one word, as in `normalise` of crates/core/src/text. @param {string} word */
-export const keyOf = (word) =>
-  word
-    .normalize('NFKD')
-    .replace(/\p{DI}/gu, '')
-    .toLowerCase()
-    .toUpperCase();
+const IGNORED = /[\p{DI}\u{fff9}-\u{fffb}]/gu;
+
+/**
+ * Spellings with the same key are one word. The preview needs this copy of `normalise` in crates/core/src/text, and
+ * tests/services/long/console-words.test.js compares the two.
+ * @param {string} word
+ */
+export function keyOf(word) {
+  const parts = [...word.replace(IGNORED, '')].flatMap((character) => [...character.normalize('NFKD')]);
+  return parts.map((part) => part.toLowerCase().toUpperCase()).join('');
+}
 
 /** @param {Step} step */
 export const isSaved = ({ effect }) => effect === 'add' || effect === 'change';

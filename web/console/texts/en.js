@@ -164,6 +164,7 @@ export const en = {
     'This address may work only on the machine of the node. Put your public address in the configuration file, and restart the node.',
   'start.app': 'Create an app',
   'start.app.text': 'An app has its own users, groups and messages. A team or a product needs one.',
+  'start.done': 'Done',
   'start.app.done': 'You have {n} {n|app|apps}.',
   'start.invite': 'Invite people',
   'start.invite.text': 'Each person gets a link that signs them in to the chat. They need no password.',

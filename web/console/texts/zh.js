@@ -163,6 +163,7 @@ export const zh = {
   'start.address.unset': '该地址可能仅限本机访问。请在配置文件中填写对外地址，然后重启节点。',
   'start.app': '创建应用',
   'start.app.text': '每个应用的用户、群组和消息相互独立。一个团队或产品使用一个应用即可。',
+  'start.done': '已完成',
   'start.app.done': '已有 {n} 个应用。',
   'start.invite': '邀请用户',
   'start.invite.text': '每人一条专属链接，打开即可登录聊天页面，无需密码。',

@@ -50,7 +50,7 @@ export function invitationList(results, inviteAgain, signal) {
   const element = h('div', { class: 'stack', tabindex: -1 });
   /** Those whose link was copied or downloaded. @type {Set<Result>} */
   const saved = new Set();
-  const markSaved = (/** @type {Result[]} */ some) => some.forEach((result) => saved.add(result));
+  const markKept = (/** @type {Result[]} */ some) => some.forEach((result) => saved.add(result));
   guardLinks(() => results.some((result) => result.link && !saved.has(result)), signal);
 
   /** @param {Result[]} people */
@@ -58,18 +58,18 @@ export function invitationList(results, inviteAgain, signal) {
     askToInviteAgain(people, async () => {
       const renewed = new Map((await inviteAgain(people.map(({ id }) => id))).map((result) => [result.id, result]));
       results = [...renewed.values(), ...results.filter(({ id }) => !renewed.has(id))];
-      fill(element, resultCard(results, markSaved, offerAgain));
+      fill(element, resultCard(results, markKept, offerAgain));
     });
-  fill(element, resultCard(results, markSaved, offerAgain));
+  fill(element, resultCard(results, markKept, offerAgain));
   return element;
 }
 
 /**
  * @param {Result[]} results
- * @param {(some: Result[]) => void} markSaved
+ * @param {(some: Result[]) => void} markKept
  * @param {(people: Result[]) => void} offerAgain
  */
-function resultCard(results, markSaved, offerAgain) {
+function resultCard(results, markKept, offerAgain) {
   const invited = results.filter(({ link }) => link);
   const taken = results.filter(isTaken);
   const failed = results.filter((result) => !result.link && !isTaken(result));
@@ -80,7 +80,7 @@ function resultCard(results, markSaved, offerAgain) {
       columns,
       ...results.map((result) => [result.id, result.name ?? '', outcome(result), result.link ?? '']),
     ]);
-    markSaved(invited);
+    markKept(invited);
   }
 
   /** @param {Result} result */
@@ -90,7 +90,7 @@ function resultCard(results, markSaved, offerAgain) {
       return button(t('invite.again'), () => offerAgain([result]), props);
     }
     if (!result.link) return null;
-    const copy = copyButton(result.link, t('copy'), { class: 'link' }, () => markSaved([result]));
+    const copy = copyButton(result.link, t('copy'), { class: 'link' }, () => markKept([result]));
     return h('span', { class: 'link-cell' }, h('code', {}, result.link), copy);
   }
 
@@ -99,7 +99,7 @@ function resultCard(results, markSaved, offerAgain) {
   const buttons = actions(
     invited.length > 0 && [
       button(t('csv'), save, { class: 'button primary' }),
-      copyButton(allLinks, t('copy.all'), {}, () => markSaved(invited)),
+      copyButton(allLinks, t('copy.all'), {}, () => markKept(invited)),
     ],
     taken.length > 0 && button(t('invite.existing.all'), () => offerAgain(taken)),
   );

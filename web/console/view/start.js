@@ -13,7 +13,11 @@ import { hidesStrangers, inviteButtons, searchNote } from './invite.js';
 
 /** @param {{title: string, isDone?: boolean}} head @param {...import('../types.js').Child} children */
 function step({ title, isDone }, ...children) {
-  const mark = h('span', { class: 'step-mark' }, isDone && [icon('check'), h('span', { class: 'sr-only' }, t('done'))]);
+  const mark = h(
+    'span',
+    { class: 'step-mark' },
+    isDone && [icon('check'), h('span', { class: 'sr-only' }, t('start.done'))],
+  );
   return h('li', { class: isDone && 'is-done' }, mark, card(title, ...children));
 }
 
