@@ -51,7 +51,7 @@ const OTHER_SUBJECTS = {
     chatroom/{ban,user/ban/whitelist}/{add,rollback} chatroom/whitelist/{add,delete}
     chatroom/{keepalive,message/priority,user/ban,user/whitelist}/{add,remove} message/chatroom/broadcast
     chatroom/message/{resume,stop}Distribution file/{delete,upload} push/{custom,user} user/{tag,tag/batch}/set
-    {sensitiveword,sensitiveword/batch,wordfilter}/{add,delete} api/rooms/{put,remove} api/files/upload`,
+    {sensitiveword,sensitiveword/batch,wordfilter}/{add,delete} api/rooms/remove api/files/upload`,
   console: `apps.{create,rotate,set} events.{discard,retry} logins.{link,revoke} {push,webhooks}.test sign-out
     rooms.{close,remove-attribute,set} words.{add,remove}`,
   command: `app+{create,disable,enable,rotate,set,share,unshare,update} backup bench certs+{init,issue} console+revoke

@@ -14,6 +14,7 @@ import {
   frame,
   imported,
   operation,
+  plainCall,
   publish,
   query,
   say,
@@ -47,6 +48,8 @@ const toCy = [say('bo', PRIVATE, 'hello'), publish('ppMsgP', 'cy', UP)];
 const toClub = [say('bo', GROUP, 'hello'), publish('pgMsgP', 'club', UP)];
 const publishToCy = (more) => api('message/private/publish', { ...TEXT, toUserId: 'cy', ...more });
 const publishToClub = (more) => api('message/group/publish', { ...TEXT, toGroupId: 'club', ...more });
+const sendToCy = plainCall('messages/send', { to: 'cy', from: 'bo', text: 'hello' });
+const sendToClub = plainCall('messages/send', { conversation: 'club', from: 'bo', text: 'hello' });
 const STREAM = { fromUserId: 'bo', messageUID: 'MESSAGE', seq: 1 };
 
 /** The rows for changes of a message that bo has sent. */
@@ -55,6 +58,7 @@ function changes(type, where) {
   const sent = [...(kind === 3 ? CLUB : []), say('bo', where, 'hello')];
   const message = { ...where, id: 'MESSAGE' };
   const conversation = { conversationType: kind, targetId: target };
+  const plainMessage = { [kind === 3 ? 'conversation' : 'to']: target, from: 'bo', id: 'MESSAGE' };
   const expansion = { ...conversation, msgUID: 'MESSAGE', userId: 'bo' };
   const vendorExpansion = (change) =>
     publish(kind === 3 ? 'pgMsgP' : 'ppMsgP', target, {
@@ -88,6 +92,7 @@ function changes(type, where) {
       ways: [
         ...recalls,
         api('message/recall', { ...conversation, fromUserId: 'bo', messageUID: 'MESSAGE', sentTime: 'TIME' }),
+        plainCall('messages/delete', plainMessage),
         operation('messages.recall', { id: 'MESSAGE', kind: type, from: 'bo', to: target }).but(
           because('protocol.md', 'an administrator recalled', {
             frames: { 'recall by an administrator': 'bo cy' },
@@ -99,7 +104,7 @@ function changes(type, where) {
     },
     {
       action: 'edit a message',
-      ways: [edit, modify()],
+      ways: [edit, modify(), plainCall('messages/edit', { ...plainMessage, text: 'bye' })],
       effects: { ...replaced('hello', 'bye'), frames: { 'amend edit': 'bo cy' } },
     },
     {
@@ -147,6 +152,7 @@ export const MESSAGES = [
     ways: [
       ...toCy,
       publishToCy(),
+      sendToCy,
       api('message/publish', { ...TEXT, toUserId: 'cy' }),
       api('message/private/publish_template', { ...TEXT, ...TEMPLATE }),
       importHello(),
@@ -174,7 +180,7 @@ export const MESSAGES = [
   {
     action: 'send a message (group)',
     given: IMPORTED_CLUB,
-    ways: [...toClub, publishToClub(), importHello(inGroup('club'))],
+    ways: [...toClub, publishToClub(), sendToClub, importHello(inGroup('club'))],
     effects: SENT,
   },
   {
@@ -202,6 +208,10 @@ export const MESSAGES = [
       after([frame('bo', 'room_join', ROOM)], say('bo', ROOM, 'hello')),
       after([query('joinChrm', 'club', {})], publish('chatMsg', 'club', UP)),
       api('message/chatroom/publish', { ...TEXT, toChatroomId: 'club' }),
+      after(
+        [plainCall('rooms/put', { id: 'club' })],
+        plainCall('messages/send', { room: 'club', from: 'bo', text: 'hello' }),
+      ),
     ],
     effects: { messages: ['bo: hello'] },
   },
@@ -247,7 +257,7 @@ export const MESSAGES = [
     action: 'send a message while muted (private)',
     kind: 1,
     given: [api('user/chat/fb/set', { userId: 'bo', state: 1, type: 'PERSON' })],
-    ways: [...toCy, publishToCy().but(IGNORES_MUTES)],
+    ways: [...toCy, sendToCy, publishToCy().but(IGNORES_MUTES)],
     effects: REFUSED,
   },
   {
@@ -256,6 +266,7 @@ export const MESSAGES = [
     given: [frame('cy', 'block', { user: 'bo' })],
     ways: [
       ...toCy,
+      sendToCy,
       publishToCy().but(
         because('server-api.md', 'unless the call has `verifyBlacklist=1`', { ...SENT, isRefused: undefined }),
       ),
@@ -269,7 +280,7 @@ export const MESSAGES = [
   }).map(([scope, mute]) => ({
     action: `send a message while muted (${scope})`,
     given: [...CLUB, mute],
-    ways: [...toClub, publishToClub().but(IGNORES_MUTES)],
+    ways: [...toClub, publishToClub().but(IGNORES_MUTES), ...(scope === 'group' ? [] : [sendToClub])],
     effects: REFUSED,
   })),
 ];

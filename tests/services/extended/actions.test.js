@@ -16,11 +16,13 @@ import { GROUPS } from '../actions/groups.js';
 import { MEMBERS } from '../actions/members.js';
 import { BROADCASTS, MESSAGES } from '../actions/messages.js';
 import { MODERATION } from '../actions/moderation.js';
+import { PLAIN_CONVERSATIONS } from '../actions/plain-conversations.js';
 import { PublicStage, Stage } from '../actions/stage.js';
 import { USERS } from '../actions/users.js';
 
 const TABLE = [...USERS, ...GROUPS, ...MEMBERS, ...MESSAGES, ...CONVERSATIONS];
-const ROWS = [...BROADCASTS, ...TABLE, ...MODERATION];
+const PUBLIC_ROWS = [...MODERATION, ...PLAIN_CONVERSATIONS];
+const ROWS = [...BROADCASTS, ...TABLE, ...PUBLIC_ROWS];
 const WAYS = ROWS.flatMap(({ ways }) => ways);
 const stage = new Stage();
 
@@ -42,11 +44,11 @@ test('an action has the same effects through each entry point', async (t) => {
   for (const rows of [BROADCASTS, TABLE]) await compare(t, await perform(stage, rows));
 });
 
-test("a moderator's action has the effects of the server API and the console", async (t) => {
+test('an action in a public app has the same effects through each entry point', async (t) => {
   const publicStage = new PublicStage();
   t.after(() => publicStage.stop());
   await publicStage.start();
-  await compare(t, await perform(publicStage, MODERATION));
+  await compare(t, await perform(publicStage, PUBLIC_ROWS));
 });
 
 test('each entry point is in a row or in a list', async (t) => {
