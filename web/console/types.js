@@ -101,8 +101,8 @@
  * @typedef {{id: string, name: string, muted: number | null, banned: number | null}} Penalties when the mute and the
  *   ban of a user end
  * @typedef {{user: string, group?: string, room?: string}} Offender a user, in at most one group or chatroom
- * @typedef {{bannedFromApp: number | null, muted: number | null, banned: number | null}} Ends of the running penalties
- *   of an `Offender`
+ * @typedef {{bannedFromApp: number | null, muted: number | null, banned: number | null, isOutside?: boolean}} Ends of
+ *   the running penalties of an `Offender`. `isOutside`: the user is not a member of the group
  * @typedef {{id: string, name: string, created: number, total: number, slowMode: number, needsToken: boolean,
  *   isMuted: boolean}} Room
  * @typedef {object} RoomDetails
@@ -142,7 +142,8 @@
  *   isEditable: boolean}} Setting
  * @typedef {{webhook: string, lag: number, waiting: number, failing: number, error?: string,
  *   set_aside: number}} Webhook
- * @typedef {{path: string, doc: string, parameters: {name: string, doc: string, required: boolean}[]}} ApiCall
+ * @typedef {{path: string, doc: string, isChange: boolean,
+ *   parameters: {name: string, doc: string, required: boolean, isJson: boolean}[]}} ApiCall
  * @typedef {object} Entry of the audit log
  * @property {number} at
  * @property {string} who

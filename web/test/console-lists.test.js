@@ -3,7 +3,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { toCsv } from '../console/model/csv.js';
-import { inParts, parseIds, parsePeople, parseWords } from '../console/model/lists.js';
+import { inParts, parseIds, parseWords } from '../console/model/lists.js';
+import { omittedColumns, parsePeople } from '../console/model/people.js';
 import { planWords } from '../console/model/words.js';
 
 const RUNS = 300;
@@ -65,7 +66,7 @@ test('lines above the title row, repeated titles and a total are no people', () 
   const ann = 'ann@x.org|Ann Lee';
   assert.deepEqual(people(`Staff, January\t\t\n\t\t\nDate:\t2027-01-09\n${table}`), ['above', 'above', 'title', ann]);
   assert.deepEqual(people(`${table}Sales\t\t\nName\tEmail\nBo\tbo@x.org\nTotal\t2`), [
-    ...['title', ann, 'invalid'],
+    ...['title', ann, 'mail'],
     ...['title', 'bo@x.org|Bo', 'total'],
   ]);
   assert.deepEqual(people('一月入职名单\n工号\t姓名\n7\t张三\n合计\t1'), ['above', 'title', '7|张三', 'total']);
@@ -78,6 +79,36 @@ test('an id that resembles a title is a person', () => {
 
 test('a table without ids invites nobody, and says why', () => {
   assert.deepEqual(people('Staff\nFirst name\tLast name\nAnn\tLee'), ['above', 'title', 'columns']);
+});
+
+test('unknown titles are told from people by the cells below them', () => {
+  for (const [text, person] of [
+    ['Class 7b\nStudent ID\tFirst name\tLast name\ns1\tJo\tMiller', 's1|Jo Miller'],
+    ['花名册\n序号\t学号\t姓名\n1\t2027001\t张三', '2027001|张三'],
+    ['Mitarbeiter\nPersonalnummer;Vorname;Nachname\n17;Jo;Müller', '17|Jo Müller'],
+    ['Класс 7\nИмя\tНомер\nИван\t17', '17|Иван'],
+  ])
+    assert.deepEqual(people(text), ['above', 'title', person]);
+  assert.deepEqual(people('ann, Ann Lee\nbo@x.org, Bo'), ['ann|Ann Lee', 'bo@x.org|Bo']);
+});
+
+test('each column that is left out is named', () => {
+  const omitted = (text) => omittedColumns(parsePeople(text)).map(({ column, title }) => `${column} ${title}`);
+  assert.deepEqual(omitted('Matricule;Prénom;Nom\n17;Jo;Martin\n18;Li;Wei;late'), ['2 Nom', '3 ']);
+  assert.deepEqual(omitted('jo\tJo\tMiller\nli\t\t\tWei'), ['2 ', '3 ']);
+  assert.deepEqual(omitted('ID\tName\tNote\n7\tJo\t'), []);
+});
+
+test('a chosen title row and chosen columns replace the guess', () => {
+  const text = 'Prénom\tNom\tIdentifiant\nJo\tMartin\tjo\nPrénom\tNom\tIdentifiant';
+  const read = (line) =>
+    parsePeople(text, { line, id: 2, name: 0, last: 1 }).map(({ id, name, skip }) => skip ?? `${id}|${name}`);
+  assert.deepEqual(read(1), ['title', 'jo|Jo Martin', 'title']);
+  assert.deepEqual(read(0), ['Identifiant|Prénom Nom', 'jo|Jo Martin', 'duplicate']);
+});
+
+test('a cell in the column of mail addresses that is none has its own reason', () => {
+  assert.deepEqual(people('Email\tName\n13800138000\tLi Wei\n\tBo'), ['title', 'mail', 'invalid']);
 });
 
 test('a cell can have line breaks, and the separators that the title row does not use', () => {

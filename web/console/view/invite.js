@@ -2,17 +2,17 @@
  * Invites one person, or a pasted list.
  */
 
-import { fill, h } from '../../view/dom.js';
+import { h } from '../../view/dom.js';
 import { asFailure, Failure } from '../api.js';
 import { dateTime, DAY, t } from '../language.js';
-import { inParts, parsePeople } from '../model/lists.js';
+import { inParts } from '../model/lists.js';
 import { ask, tell } from '../parts/dialog.js';
 import { afterTyping, button, choice, durations, field, form, listArea } from '../parts/form.js';
-import { backLink, badge, bdi, card, code, heading, hint, note, phrase } from '../parts/layout.js';
-import { localTable } from '../parts/pages.js';
+import { backLink, card, heading, hint, note, phrase } from '../parts/layout.js';
 import { fullName } from '../parts/people.js';
 import { copyable } from '../parts/transfer.js';
 import { invitationList, isTaken } from './invitations.js';
+import { listPreview, rowTable } from './invite-preview.js';
 
 /** @typedef {import('../types.js').View} View */
 /** @typedef {import('../types.js').Values} Values */
@@ -113,18 +113,17 @@ export function inviteButtons(view) {
 
 /** @param {View} view */
 export function inviteView(view) {
-  const preview = h('div', { class: 'slot' });
-  const oninput = afterTyping((text) => fill(preview, previewOf(text)));
+  const preview = listPreview();
   const list = listArea(t('invite.people'), 'people', {
     rows: 8,
     placeholder: t('invite.example'),
     help: t('invite.people.help'),
-    oninput,
+    oninput: afterTyping(preview.show),
   });
 
   /** @param {Values} values */
   async function submit({ people: pasted, expires, url }) {
-    const rows = parsePeople(pasted);
+    const rows = preview.rowsOf(pasted);
     const people = rows.filter(({ skip }) => !skip);
     if (people.length === 0) throw new Failure('nobody');
 
@@ -138,35 +137,11 @@ export function inviteView(view) {
     if (skipped.length > 0) results.after(card(t('invite.skipped', { n: skipped.length }), rowTable(skipped)));
     results.focus();
   }
-  const editor = card('', form({ fields: [list, preview, linkOptions(view)], label: t('invite.submit'), submit }));
+  const editor = card(
+    '',
+    form({ fields: [list, preview.element, linkOptions(view)], label: t('invite.submit'), submit }),
+  );
   return [backLink(view.href('users'), t('nav.users')), heading(t('invite.list')), searchNote(view), editor];
-}
-
-/** @param {string} text */
-function previewOf(text) {
-  const rows = parsePeople(text);
-  if (rows.length === 0) return null;
-
-  const skipped = rows.filter(({ skip }) => skip);
-  const ready = rows.filter(({ skip }) => !skip);
-  return [
-    h('h2', {}, t('invite.preview', { n: ready.length, skipped: skipped.length })),
-    rowTable([...skipped, ...ready]),
-  ];
-}
-
-/** @param {import('../model/lists.js').Row[]} rows */
-function rowTable(rows) {
-  return localTable(rows, {
-    columns: [t('column.line'), t('column.user'), t('column.person'), t('column.state')],
-    cells: ({ line, id, name, skip }) => [
-      String(line),
-      code(id),
-      bdi(name),
-      skip ? badge('warn', t(`skip.${skip}`)) : badge('good', t('invite.ready')),
-    ],
-    empty: '',
-  });
 }
 
 /**
