@@ -78,3 +78,16 @@ test('a key holds for seven days, and its record is removed after eight', WITH_C
   assert.equal(await expireAfter(8), true);
   assert.notEqual(await sendAfter(8), first);
 });
+
+test('a repeated rooms/put writes only the settings that it names', async (t) => {
+  const [node] = await start(t, 1);
+  async function put(fields) {
+    await callPlain(node, 'rooms/put', { id: 'live', ...fields });
+    await positionsSaved(node);
+    return (await (await withToken(node, 'GET', '/progress')).json()).vector;
+  }
+
+  const first = await put({ slowMode: 10, readOnly: true });
+  assert.deepEqual(await put({}), first);
+  assert.notDeepEqual(await put({ readOnly: false }), first);
+});

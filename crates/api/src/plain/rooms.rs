@@ -3,13 +3,12 @@
 use crate::{context::Context, rooms::room};
 use hongyan_api_framework::{
     call::{Outcome, call},
-    error::ApiError,
     parameter::Number,
     plain::Change,
     reply::Fields,
 };
 use hongyan_core::{
-    log::{FactKey, GroupKey, GroupSetting},
+    log::{FactKey, GroupSetting},
     model::UserKey,
     read,
 };
@@ -33,21 +32,23 @@ call! {
 impl Put {
     pub(crate) async fn run(self, context: Context) -> Outcome {
         let room = room(self.id);
+        let fact = |which, value| (FactKey::Group(which, room.clone()), value);
 
         // The settings are stored before the room is created, so that nobody can write in between.
+        // A given one is always written, because this node may not know of its last change yet.
         let slow_mode = self.slow_mode.map(|seconds| seconds.0).given().map(Option::unwrap_or_default);
         context.retry(|| context.hub.set_room(&room, RoomSettings { slow_mode, needs_token: None })).await?;
         if let Some(read_only) = self.read_only.given() {
-            if read_only == Some(true) {
-                turn_on(&context, &room, GroupSetting::Muted).await?;
-            } else {
-                context.set(vec![(FactKey::Group(GroupSetting::Muted, room.clone()), None)]).await?;
-            }
+            context.set(vec![fact(GroupSetting::Muted, context.switch(read_only == Some(true)))]).await?;
         }
 
         // A room that closed while idle would lose its settings, and a client could create it without them.
         context.create_room(&room, None).await?;
-        turn_on(&context, &room, GroupSetting::KeptAlive).await?;
+        let key = room.clone();
+        let kept = context.hub.read(move |view| read::group_setting(view, &key, GroupSetting::KeptAlive));
+        if kept.await?.is_none() {
+            context.set(vec![fact(GroupSetting::KeptAlive, context.since_now())]).await?;
+        }
 
         let stored = context.hub.read(move |view| {
             Ok(Fields::none()
@@ -57,16 +58,6 @@ impl Put {
         });
         Ok(stored.await?)
     }
-}
-
-/// The value of such a setting is the time since when it is on. So it is written only if it is off.
-async fn turn_on(context: &Context, room: &GroupKey, which: GroupSetting) -> Result<(), ApiError> {
-    let key = room.clone();
-    let stored = context.hub.read(move |view| read::group_setting(view, &key, which)).await?;
-    if stored.is_none() {
-        context.set(vec![(FactKey::Group(which, room.clone()), context.since_now())]).await?;
-    }
-    Ok(())
 }
 
 call! {
