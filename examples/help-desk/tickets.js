@@ -16,22 +16,10 @@ import { buildTurns, suitsModel } from './turns.js';
 
 const QUEUE = Symbol('queue');
 const RETRY_MS = 5_000;
-const MAX_TITLE_CHARACTERS = 100;
 const ASKS_FOR_AGENT = /\b(agent|human|a (real )?person)\b|人工(?!智能)/i;
 
 /** @param {TicketMessage} question */
 const needsAgent = (question) => !suitsModel(question) || ASKS_FOR_AGENT.test(question.text);
-
-/** The beginning of a text, in one line. @param {string} text */
-function titleOf(text) {
-  const characters = [
-    ...text
-      .toWellFormed()
-      .replace(/[\s\p{Cc}\p{Cf}]+/gu, ' ')
-      .trim(),
-  ];
-  return characters.slice(0, MAX_TITLE_CHARACTERS).join('') + (characters.length > MAX_TITLE_CHARACTERS ? '…' : '');
-}
 
 /** Stands in for a table of your database. @type {Map<string, Ticket>} */
 export const tickets = new Map();
@@ -42,8 +30,6 @@ export class Ticket {
   #lastStep = Promise.resolve();
   /** The visitor's messages that wait for the next step. @type {TicketMessage[]} */
   #questions = [];
-  /** What the visitor wants to know, or '' before the first question. */
-  #topic = '';
 
   /**
    * @param {{id: string, name: string}} visitor
@@ -54,11 +40,8 @@ export class Ticket {
     this.number = `${texts.ticket} ${visitor.id.slice(-4)}`;
     this.visitor = visitor;
     this.texts = texts;
-  }
-
-  /** The queue of the agents shows the title. */
-  get subject() {
-    return this.#topic ? { title: this.#topic, text: this.number } : { title: this.number, text: null };
+    /** The card above the messages. While it only repeats the name of the help desk, the visitor does not see it. */
+    this.subject = { title: texts.support, text: null };
   }
 
   /** Stores the ticket, unless the visitor has one. Returns the stored one. */
@@ -82,7 +65,6 @@ export class Ticket {
       // One answer covers all messages that have arrived meanwhile.
       const questions = this.#questions.splice(0);
       if (this.#holder !== ASSISTANT || questions.length === 0) return;
-      for (const { text } of questions) this.#noteTopic(text);
       if (!model || questions.some(needsAgent)) return this.#handOver();
 
       try {
@@ -111,17 +93,11 @@ export class Ticket {
     });
   }
 
-  /** "An agent, please" does not replace the question before it. @param {string} text */
-  #noteTopic(text) {
-    if (this.#topic && ASKS_FOR_AGENT.test(text)) return;
-    this.#topic = titleOf(text) || this.#topic;
-  }
-
   /** Nobody else would repeat this step, so it goes on until the chat works again. */
   async #handOver() {
     for (;;) {
       try {
-        return await this.#moveTo(QUEUE, this.texts.handedOver);
+        return await this.#moveTo(QUEUE);
       } catch (error) {
         console.error(`Cannot hand ${this.id} over yet: ${error.message}`);
         await sleep(RETRY_MS);
@@ -132,12 +108,13 @@ export class Ticket {
   /**
    * If the chat fails, the holder stays, and the step can be repeated.
    * @param {{id: string} | typeof QUEUE} holder
-   * @param {string} notice
+   * @param {string} [notice]
    */
   async #moveTo(holder, notice) {
+    // A message about the handover would cover the visitor's question in the queue, so the card announces it.
+    this.subject = { title: this.number, text: holder === QUEUE ? this.texts.handedOver : null };
     await setStaff(this, holder === QUEUE ? AGENTS : [holder], notice);
     this.#holder = holder;
-    if (holder === ASSISTANT) this.#topic = '';
   }
 
   /** @template T @param {() => Promise<T>} step */

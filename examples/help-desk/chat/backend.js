@@ -21,7 +21,7 @@ export const openConversation = ({ id, subject, visitor }) =>
 export async function setStaff({ id, subject }, staff, notice) {
   const rest = STAFF.filter((one) => !staff.some((chosen) => chosen.id === one.id));
   await conversations.update(id, { ...subject, members: new Map(staff.map((one) => [one.id, 'write'])) });
-  await messages.send({ conversation: id, from: ASSISTANT.id, text: notice });
+  if (notice) await messages.send({ conversation: id, from: ASSISTANT.id, text: notice });
   await conversations.update(id, { members: new Map(rest.map((one) => [one.id, null])) });
 }
 

@@ -242,11 +242,22 @@ describe('the help desk', () => {
     await visitor.say('An agent, please');
     await hasMembers(site, ticket, ['ann', 'bo', 'visitor']);
 
-    // The queue shows the question, although the request for an agent and the notice are newer.
-    await ann.page.locator('.chat-item', { hasText: 'When does it arrive?' }).click();
+    await visitor.page.getByText('An agent will answer you here soon.').waitFor();
+
+    // The queue shows the visitor's latest message.
+    await ann.page.locator('.chat-item', { hasText: 'An agent, please' }).waitFor();
+    await visitor.say('My parcel 4711 is late');
+    const row = ann.page.locator('.chat-item', { hasText: /Ticket \w{4}/ });
+    await row.getByText('My parcel 4711 is late').waitFor();
+
+    await act(visitor.message('My parcel 4711'), 'Recall');
+    await row.getByText('recalled a message').waitFor();
+    await row.click();
     await ann.message('When does it arrive?').waitFor();
+    assert.equal(await ann.page.getByText('My parcel').count(), 0);
     await choose(ann, 'Take this ticket');
     await hasMembers(site, ticket, ['ann', 'visitor']);
+    await visitor.page.getByText('An agent will answer you here soon.').waitFor({ state: 'hidden' });
     await ann.say('How can I help?');
     await visitor.message('How can I help?').waitFor();
 
@@ -309,19 +320,19 @@ describe('the help desk', () => {
     const { visitor, ticket } = await ask(t, site, 'Can I return a cake?');
     await hasMembers(site, ticket, ['ann', 'bo', 'visitor']);
 
-    const texts = ['You can return any item, unless', 'An agent will answer you here soon.'];
-    assert.deepEqual((await lastTexts(visitor, ticket, 2)).sort(), texts.sort());
+    assert.deepEqual(await lastTexts(visitor, ticket, 1), ['You can return any item, unless']);
     assert.match(site.log, /limit of 2000 tokens \(MODEL_MAX_TOKENS\)/);
   });
 
-  it('a question of any form becomes the title in the queue, and stays it', async (t) => {
-    const { session, ticket } = await ask(t, site, `Can a human\n\thelp? ${'😀'.repeat(200)}`);
+  it('the queue has the question as its last message, and no copy of it', async (t) => {
+    const { session, ticket } = await ask(t, site, 'Can a human help?');
     await hasMembers(site, ticket, ['ann', 'bo', 'visitor']);
     assert.equal(await statusOf(session, '/tickets'), 200);
 
     const agent = await connect(t, site, await site.session('bo'));
-    const titles = (await agent.groups()).map(({ subject }) => subject?.title);
-    assert.ok(titles.includes(`Can a human help? ${'😀'.repeat(82)}…`), titles.join('\n'));
+    const { subject } = (await agent.groups()).find(({ target }) => target === ticket);
+    assert.deepEqual(subject, { title: `Ticket ${ticket.slice(-4)}`, text: 'An agent will answer you here soon.' });
+    assert.deepEqual(await lastTexts(agent, ticket, 1), ['Can a human help?']);
   });
 
   it('without a model, the agents get each ticket', async (t) => {
