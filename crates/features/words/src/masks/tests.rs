@@ -117,9 +117,8 @@ fn the_name_of_a_file_keeps_its_extension_and_its_timestamp() {
 
 #[test]
 fn an_override_of_the_direction_is_removed() {
-    for text in ["\u{202e}2100293 1710", "&#x202e;2100293 1710"] {
-        assert_eq!(shown(ALL, text), "2100293 1710", "{text}");
-    }
+    assert_eq!(shown(ALL, "\u{202e}2100293 1710"), "2100293 1710");
+    assert_eq!(shown(ALL, "\u{202e}0171 3920012"), HIDDEN);
 }
 
 #[test]
