@@ -257,7 +257,8 @@ export class Actions {
       write: this.page.store.only || !ui.has('new-chat') ? null : (user) => this.write(user),
       card: this.page.contacts.isOffered ? (user) => this.card(user) : null,
       person: (user, otherwise) => this.person(user, key, otherwise),
-      penalties: (user) => this.page.features.menuEntries('member', { place: c, user }),
+      penalties: (offender) => this.page.features.menuEntries('member', { place: c, ...offender }),
+      listPenalties: (after) => this.page.sdk.moderation.penalties(c, { after }),
     }));
   }
 

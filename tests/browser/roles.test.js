@@ -44,9 +44,38 @@ describe('roles on the chat page', () => {
     await parent.shot('roles-members');
     await parent.page.keyboard.press('Escape');
 
+    await conversation('update', { title: 'Fractions' });
+    await parent.page.locator('#about').getByText('Fractions').waitFor();
+    assert.equal(await parent.page.locator('#peer-name').innerText(), 'Pupil, Tutor');
+
+    const showMembers = () => tutor.page.locator('#peer-name button').click();
+    await showMembers();
+    await tutor.page.getByRole('button', { name: 'Mute… Pupil' }).click();
+    assert.equal(await tutor.page.getByRole('button', { name: 'Mute… Parent' }).count(), 0);
+    await tutor.page.getByRole('button', { name: 'Mute', exact: true }).click();
+    await tutor.page.locator('.member', { hasText: 'Pupil' }).getByText('Muted until').waitFor();
+    await tutor.page.keyboard.press('Escape');
+    await showMembers();
+    await tutor.page.getByRole('button', { name: 'Unmute Pupil' }).waitFor();
+    await tutor.shot('roles-muted');
+    await tutor.page.getByRole('button', { name: 'Unmute Pupil' }).click();
+    await tutor.page.getByRole('button', { name: 'Mute… Pupil' }).waitFor();
+    await tutor.page.keyboard.press('Escape');
+
     await act(tutor.message('Boring'), 'Delete for everyone');
     await tutor.page.getByRole('dialog').getByRole('button', { name: 'Delete for everyone' }).click();
     await parent.message('Boring').waitFor({ state: 'detached' });
+
+    await conversation('update', { readOnly: true });
+    await tutor.page.getByText('This chat is read-only.').waitFor();
+    await act(tutor.message('Page 12'), 'Recall');
+    await tutor.page.locator('.line', { hasText: 'You recalled a message' }).waitFor();
+    const again = tutor.page.getByRole('button', { name: 'Edit again' });
+    assert.equal(await again.count(), 0);
+    await parent.page.getByText('This chat is read-only.').waitFor();
+    await conversation('update', { readOnly: false });
+    await again.waitFor();
+    await parent.page.getByText('You can read this chat, but not write in it.').waitFor();
 
     await conversation('update', { members: { parent: 'write' } });
     await tutor.page.locator('#reading').waitFor({ state: 'hidden' });

@@ -34,16 +34,23 @@ function moderates({ store: { rights, people } }, place, other = '') {
   return rights.moderates(place, people.group(keyOf(place.kind, place.target)), other);
 }
 
-/** Mute and Ban, if the user may impose them. @param {Needs} page @param {Offender} offender @returns {Action[]} */
+/** Whether the user may act against this other one. @param {Needs} page @param {Offender} offender */
+function outranks(page, { place, user }) {
+  return user !== page.store.people.me.id && moderates(page, place, user);
+}
+
+/** Mute or Unmute, and Ban, if the user may impose them. @param {Needs} page @param {Offender} offender @returns {Action[]} */
 function penaltyEntries(page, offender) {
-  const { people } = page.store;
-  const { place, user, items } = offender;
-  if (user === people.me.id || !moderates(page, place, user)) return [];
+  const { place, user, items, isMuted } = offender;
+  if (!outranks(page, offender)) return [];
 
   const prefix = items ? 'moderate' : 'moderate.person';
-  const mute = entry(page, `${prefix}.mute`, 'silent', (dialogs) => dialogs.penalise(page, offender, 'mute'));
-  // Where the back end gives the roles, only it removes members.
-  if (people.group(keyOf(place.kind, place.target))?.role) return [mute];
+  const mute = isMuted
+    ? entry(page, 'mute.lift', 'silent', (dialogs) => dialogs.unmute(page, offender))
+    : entry(page, `${prefix}.mute`, 'silent', (dialogs) => dialogs.penalise(page, offender, 'mute'));
+  const { role, roles } = page.store.people.group(keyOf(place.kind, place.target)) ?? {};
+  // Where the back end gives the roles, only it removes members. A reader cannot write anyway.
+  if (role) return roles?.[user] === 'read' && !isMuted ? [] : [mute];
   return [mute, entry(page, `${prefix}.ban`, 'block', (dialogs) => dialogs.penalise(page, offender, 'ban'))];
 }
 
@@ -59,7 +66,8 @@ function messageEntries(page, items) {
   const isFromServer = item.kind === KIND.system || (item.origin === 'server' && isNotice(item));
   if (isFromServer) return [];
 
-  const penalties = penaltyEntries(page, { place: item, user: item.from, items });
+  const offender = { place: item, user: item.from, items };
+  const penalties = penaltyEntries(page, offender);
   if (item.recalled) return penalties;
 
   /** @type {Action} */
@@ -71,8 +79,7 @@ function messageEntries(page, items) {
     !item.mine && rights.mayReport && entry(page, 'report', 'flag', (dialogs) => dialogs.report(page, items)),
     hasReactions && entry(page, 'moderate.reactions', 'smile', (dialogs) => dialogs.removeReactions(page, item)),
     ...penalties,
-    // A user who may penalise the sender may also delete the message, unless it is `locked`.
-    penalties.length > 0 && !items.some(({ locked }) => locked) && { ...deletion, danger: true },
+    outranks(page, offender) && !items.some(({ locked }) => locked) && { ...deletion, danger: true },
   ];
   return entries.filter((action) => action !== false);
 }

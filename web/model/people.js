@@ -402,7 +402,9 @@ export class People {
     const former = group?.member === false && group.lastName !== undefined && (group.lastName || this.former);
     const hasOpaqueId = kind === KIND.discussion || (kind === KIND.group && GENERATED_ID.test(target));
     const writers = group?.writers?.map((id) => this.person(id).name).join(', ');
-    const name = visible(group?.remark) || visible(group?.name) || title || writers || visible(former || '') || (hasOpaqueId && this.unnamed) || target;
+    // Like the two who write, their reader sees names first, and the title below them.
+    const pair = group?.writers?.length === 2 && [title, ''].includes(visible(group.name)) && writers;
+    const name = visible(group?.remark) || pair || visible(group?.name) || title || writers || visible(former || '') || (hasOpaqueId && this.unnamed) || target;
     return { id: target, name, portrait: group?.portrait ?? '', symbol: kind === KIND.room ? 'room' : 'people', ...(title && title !== name && { about: title }) };
   }
 }

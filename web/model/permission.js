@@ -15,7 +15,8 @@ import { KIND } from './conversation.js';
 
 /**
  * The restriction that applies now. What the page knows by itself, such as that the user has left the group, replaces
- * the node's last answer (`c.restriction`). Only a ban is named even to a former member.
+ * the node's last answer (`c.restriction`). Only a ban is named even to a former member, and only a read-only
+ * conversation even to a reader.
  *
  * @param {Store} store
  * @param {Conversation} c
@@ -27,7 +28,7 @@ export function restrictionOf(store, c) {
 
   const answered = (c.restriction?.until ?? Infinity) > store.now() ? c.restriction : undefined;
   if (people.isFormer(c)) return answered?.reason === 'banned' ? answered : { reason: 'not_member' };
-  if (people.group(c.key)?.role === 'read') return { reason: 'reader' };
+  if (people.group(c.key)?.role === 'read') return answered?.reason === 'read_only' ? answered : { reason: 'reader' };
   if (!rights.mayWrite(c)) return { reason: 'out_of_scope' };
   // The user's first message will create this group, so an answer about the missing group does not count.
   return people.awaitsGroup(c.key) ? undefined : answered;

@@ -9,6 +9,7 @@ import { confirm, dialog } from './dialogs.js';
 import { fill, h, icon, iconButton, isComposing, refill } from './dom.js';
 import { drawer } from './draw.js';
 import { totalText } from './header.js';
+import { penaltyText } from './penalty.js';
 
 /** @typedef {import('./ui.js').Ui} Ui */
 /** @typedef {import('../model/types.js').Group} Group */
@@ -26,7 +27,9 @@ import { totalText } from './header.js';
  * @property {((user: string) => void) | null} write opens the chat with a member
  * @property {((user: string) => void) | null} card shows the card of a member instead
  * @property {(user: string, otherwise?: () => void) => void} person reports a click on a member to the application
- * @property {(user: string) => import('./menu.js').Action[]} penalties what a moderator can do against a member
+ * @property {(member: Omit<import('./moderation.js').Offender, 'place'>) => import('./menu.js').Action[]} penalties what
+ *   a moderator can do against a member
+ * @property {(after?: string) => Promise<{users: import('./moderation.js').Penalties[], next?: string}>} listPenalties
  */
 
 /** The key of the text that marks a member with each role. */
@@ -36,6 +39,8 @@ export class GroupInfo {
   #body = h('div', { class: 'info' });
   #error = h('p', { class: 'error', role: 'alert' });
   #draw;
+  /** When the mute of each muted member ends, ms. Only a moderator knows it. @type {Map<string, number>} */
+  #mutes = new Map();
 
   /**
    * Opens the dialog. It closes when the user leaves the conversation, or is removed from it.
@@ -59,7 +64,27 @@ export class GroupInfo {
     store.addEventListener('change', update);
     this.dialog.addEventListener('close', () => store.removeEventListener('change', update));
     this.#update();
-    this.#attempt(actions.load());
+    this.#attempt(actions.load().then(() => this.#loadMutes()));
+  }
+
+  async #loadMutes() {
+    if (this.store.people.group(this.conversation.key)?.role !== 'moderate') return;
+
+    const mutes = new Map();
+    let after;
+    do {
+      const { users, next } = await this.actions.listPenalties(after);
+      for (const { id, muted } of users) if (muted) mutes.set(id, muted);
+      after = next;
+    } while (after);
+    this.#mutes = mutes;
+    this.#update();
+  }
+
+  /** @param {string} user */
+  #penalties(user) {
+    const muteChanged = () => void this.#attempt(this.#loadMutes());
+    return this.actions.penalties({ user, isMuted: this.#mutes.has(user), muteChanged });
   }
 
   /** Shows the error if the action fails. @param {Promise<unknown>} action @returns {Promise<boolean>} whether it has succeeded */
@@ -99,7 +124,8 @@ export class GroupInfo {
       tag: id === admin ? 'group.admin' : ROLE_TAGS.get(group.roles?.[id] ?? ''),
       isButton: Boolean(actions.card ?? actions.write) || ui.site.hasPersonButtons,
       canRemove: canChange && isAdmin,
-      penalties: actions.penalties(id).map(({ label }) => label),
+      mutedUntil: this.#mutes.get(id),
+      penalties: this.#penalties(id).map(({ label }) => label),
     }));
     return {
       peer: people.peer(conversation),
@@ -186,26 +212,27 @@ export class GroupInfo {
   }
 
   /** @param {Values['members'][number]} member */
-  #member({ person, isMe, tag, isButton, canRemove, penalties }) {
+  #member({ person, isMe, tag, isButton, canRemove, mutedUntil, penalties }) {
     const { t, avatar } = this.ui;
     const { id } = person;
     const content = [
       avatar(person),
       h('span', { class: 'person-text' },
         h('span', { class: 'person-name' }, person.name, isMe && ` (${t('you')})`),
-        h('span', { class: 'person-id' }, distinctId(person))),
+        h('span', { class: 'person-id' }, distinctId(person)),
+        mutedUntil !== undefined && h('span', { class: 'hint' }, penaltyText(this.ui, 'mute', mutedUntil))),
       tag && h('span', { class: 'tag' }, t(tag)),
     ];
     const { write, card } = this.actions;
     const open = card ? () => card(id) : write && (() => this.#closeAnd(() => write(id)));
     const onclick = () => this.actions.person(id, open ?? undefined);
-    const penalise = (/** @type {string} */ label) => this.actions.penalties(id).find((entry) => entry.label === label)?.run();
+    const penalise = (/** @type {string} */ label) => this.#penalties(id).find((entry) => entry.label === label)?.run();
     if (isMe) return h('li', { class: 'member' }, h('span', { class: 'person' }, content));
     return h('li', { class: 'member' },
       isButton ? h('button', { type: 'button', class: 'person', 'data-focus': `user ${id}`, onclick }, content)
         : h('span', { class: 'person', onclick }, content),
-      penalties.map((label) =>
-        h('button', { type: 'button', class: 'link', 'aria-label': `${label} ${person.name}`, 'data-focus': `${label} ${id}`, onclick: () => penalise(label) }, label)),
+      penalties.map((label, i) =>
+        h('button', { type: 'button', class: 'link', 'aria-label': `${label} ${person.name}`, 'data-focus': `penalty ${i} ${id}`, onclick: () => penalise(label) }, label)),
       canRemove && iconButton('close', t('group.remove', { name: person.name }), async () => {
         if (await confirm(this.ui, t('group.remove.confirm', { name: person.name }), t('group.remove.yes'))) this.#attempt(this.actions.remove(id));
       }));

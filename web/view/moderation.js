@@ -8,6 +8,7 @@ import { keyOf, KIND } from '../model/conversation.js';
 import { explain, field, formDialog, select } from './contacts/controls.js';
 import { confirm, dialog } from './dialogs.js';
 import { h, refill, setText } from './dom.js';
+import { penaltyText } from './penalty.js';
 import { previewIn } from './preview.js';
 import { reactionLabel } from './thread/reactions.js';
 
@@ -22,6 +23,8 @@ import { reactionLabel } from './thread/reactions.js';
  * @property {import('../model/rights.js').Place} place
  * @property {string} user
  * @property {Item[]} [items] the message or the album, if the moderator has chosen the user by one
+ * @property {boolean} [isMuted] where that is known
+ * @property {() => void} [muteChanged] is called after a mute, and after it is lifted
  * @property {() => void} [banned] is called after a ban
  */
 
@@ -35,8 +38,6 @@ const UNITS = [
   ['minutes', 60],
   ['seconds', 1],
 ];
-/** A penalty that ends after this time has no end, ms. */
-const NEVER = Date.UTC(9999);
 /** Longest reason of a report, in characters. */
 const MAX_REASON = 500;
 
@@ -161,7 +162,7 @@ export async function remove(page, items) {
 }
 
 /** Mutes or bans a user. @param {Needs} page @param {Offender} offender @param {'mute' | 'ban'} penalty */
-export function penalise(page, { place, user, items = [], banned }, penalty) {
+export function penalise(page, { place, user, items = [], muteChanged, banned }, penalty) {
   const { ui, sdk, store, rooms } = page;
   const { t } = ui;
   const name = store.people.name(user, keyOf(place.kind, place.target));
@@ -193,12 +194,17 @@ export function penalise(page, { place, user, items = [], banned }, penalty) {
       ui.toast(
         purge.input.checked ? t('ban.purged', { name, n: purged?.deleted ?? 0 }) : t(`${penalty}.done`, { name }),
       );
-      if (penalty !== 'ban') return undefined;
+      if (penalty === 'mute') return muteChanged;
 
       if (place.kind === KIND.room) rooms.dropMember(place.target, user);
       return banned;
     },
   });
+}
+
+/** @param {Needs} page @param {Offender} offender */
+export function unmute({ ui, sdk }, { place, user, muteChanged }) {
+  return sdk.moderation.mute(place, user, 0).then(muteChanged, (e) => ui.toast(explain(ui, e, REASONS)));
 }
 
 /** @param {Needs} page @param {Item} item */
@@ -273,14 +279,13 @@ export function showPenalties({ ui, sdk, store }, c) {
 
     const known = store.people.own(user.id);
     const person = store.people.withSupplied({ ...known, name: user.name || known.name });
-    const time = new Date(until).toLocaleString(ui.texts.locale, { dateStyle: 'medium', timeStyle: 'short' });
     // A duration of 0 lifts a penalty.
     const lift = () => attempt(() => sdk.moderation[penalty](c, user.id, 0).then(() => (user[end] = null)));
     const lines = h(
       'span',
       { class: 'person-text' },
       h('span', { class: 'person-name' }, person.name, ' ', h('span', { class: 'person-id' }, distinctId(person))),
-      h('span', { class: 'hint' }, until < NEVER ? t(`${penalty}.until`, { time }) : t(`${penalty}.endless`)),
+      h('span', { class: 'hint' }, penaltyText(ui, penalty, until)),
     );
     const liftButton = h('button', { type: 'button', class: 'button', onclick: lift }, t(`${penalty}.lift`));
     return h('li', { class: 'person' }, ui.avatar(person), lines, liftButton);

@@ -45,7 +45,7 @@ function lineValues(row, { ui, people, actions }) {
   return {
     as: 'line',
     text: preview(row.item, ui.t, people),
-    again: typeof recalled === 'string' ? recalled : undefined,
+    again: typeof recalled === 'string' && actions.canWrite() ? recalled : undefined,
     hasMenu: hasActions(ui, row, actions),
   };
 }

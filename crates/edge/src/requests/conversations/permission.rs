@@ -9,9 +9,12 @@ use crate::{
     session::Session,
 };
 use hongyan_core::{
-    log::GroupKey,
+    log::{GroupKey, GroupSetting},
     model::{Conversation, Kind, Timestamp, UserKey},
-    read::restrictions::{self, Reason, Restriction, Sender},
+    read::{
+        group_setting,
+        restrictions::{self, Reason, Restriction, Sender},
+    },
     rights::{Action, Exhausted, Spending},
 };
 use serde_json::json;
@@ -72,7 +75,16 @@ async fn of_conversation(session: &Session, kind: Kind, id: &UserKey) -> Result<
     let friends_only = session.needs_friendship();
     let to = id.clone();
     let read = session.hub.read(move |view| {
-        restrictions::in_conversation(view, Sender { user: &user, friends_only, now }, kind, &to)
+        let found = restrictions::in_conversation(view, Sender { user: &user, friends_only, now }, kind, &to);
+        match found {
+            // A reader knows the role already, but not that the others have stopped writing.
+            Ok(Some(Restriction { reason: Reason::Reader, .. })) => {
+                let closing = group_setting(view, &GroupKey::new(kind, to.clone()), GroupSetting::Muted);
+                closing
+                    .map(|fact| Some(Restriction::lasting(fact.map_or(Reason::Reader, |_| Reason::ReadOnly))))
+            }
+            other => other,
+        }
     });
     let restriction = read.await?;
     if kind != Kind::Chatroom {
