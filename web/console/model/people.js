@@ -171,5 +171,11 @@ export function parsePeople(text, chosen) {
 /** The first cell of each column that is left out for somebody who is invited. @param {Row[]} rows */
 export function omittedColumns(rows) {
   const cells = rows.flatMap(({ skip, omitted = [] }) => (skip ? [] : omitted));
-  return [...Map.groupBy(cells, ({ column, title }) => `${column} ${title}`).values()].map(([cell]) => cell);
+  /** @type {Map<string, Cell>} */
+  const firsts = new Map();
+  for (const cell of cells) {
+    const key = `${cell.column} ${cell.title}`;
+    if (!firsts.has(key)) firsts.set(key, cell);
+  }
+  return [...firsts.values()];
 }

@@ -47,7 +47,7 @@ export function listPreview() {
     }
     fill(
       element,
-      records.length > 0 ? [layoutFields(records, layoutOf(records), correct), outcome(rowsOf(text))] : null,
+      records.length > 0 ? [layoutFields(records, layoutOf(records), correct), ...outcome(rowsOf(text))] : null,
     );
   }
   return { element, show, rowsOf };
@@ -85,7 +85,8 @@ function layoutFields(records, layout, correct) {
   const fields = [
     select('line', [['0', t('invite.layout.no-title')], ...lines], withTitleRow),
     select('id', [layout.line > 0 ? none : ['-1', t('invite.layout.by-line')], ...columns]),
-    hasColumns && [select('name', [none, ...columns]), select('last', [none, ...columns])],
+    hasColumns && select('name', [none, ...columns]),
+    hasColumns && select('last', [none, ...columns]),
   ];
   return h('div', { class: 'stack' }, hint(t('invite.layout.help')), h('div', { class: 'columns' }, fields));
 }
