@@ -18,6 +18,7 @@ const plain = (app, name, fields, bytes) => callPlain(app.node, name, fields, { 
 const send = (app, fields) => plain(app, 'messages/send', { ...LESSON, from: 'tom', ...fields });
 const upload = (app, name, bytes, from = 'tom') => plain(app, 'files/upload', { from, name }, bytes);
 const list = async (app, fields = LESSON) => (await plain(app, 'messages/list', fields)).messages;
+const status = async ({ url }) => (await fetch(url, { method: 'HEAD' })).status;
 const texts = async (app, fields) => (await list(app, fields)).map(({ text }) => text);
 
 const createLesson = (app, members = { ann: 'write', tom: 'write' }) =>
@@ -92,7 +93,10 @@ withLesson('bans, mutes, blocks and the role of a reader hold; membership and re
   await plain(app, 'users/ban', { id: 'bot' });
   await refused({ from: 'bot' }, /banned/);
 
-  assert.deepEqual(await texts(app), ['no member', 'read-only']);
+  await plain(app, 'conversations/update', { id: 'lesson', members: { mum: null } });
+  await send(app, { from: 'mum', text: 'former reader' });
+
+  assert.deepEqual(await texts(app), ['former reader', 'no member', 'read-only']);
 });
 
 withLesson('an edit keeps the quote and the format, and a deletion leaves no content', async (app) => {
@@ -115,6 +119,17 @@ withLesson('an edit keeps the quote and the format, and a deletion leaves no con
   assert.doesNotMatch(JSON.stringify([answer, await ann.messages(group('lesson'))]), /Secret/);
   await assert.rejects(plain(app, 'messages/edit', { ...named, text: 'x' }), { status: 404 });
   await assert.rejects(plain(app, 'messages/delete', { ...LESSON, id: '0'.repeat(26) }), { status: 404 });
+});
+
+withLesson('in a private chat, only the sender can be `from` of an edit or a deletion', async (app) => {
+  const { id } = await plain(app, 'messages/send', { from: 'tom', to: 'ann', text: 'mine' });
+  const asAnn = { from: 'ann', to: 'tom', id };
+
+  await assert.rejects(plain(app, 'messages/edit', { ...asAnn, text: 'x' }), { status: 403 });
+  await assert.rejects(plain(app, 'messages/delete', asAnn), { status: 403 });
+
+  await plain(app, 'messages/edit', { from: 'tom', to: 'ann', id, text: 'still mine' });
+  assert.deepEqual(await texts(app, { from: 'ann', to: 'tom' }), ['still mine']);
 });
 
 withLesson('a list pages through all messages, and has none of a removed conversation', async (app) => {
@@ -151,15 +166,54 @@ withLesson(
     assert.deepEqual([edited.file, edited.content], [file, { ...sent.content, caption: 'See' }]);
 
     const second = await send(app, { file: id });
-    const status = async () => (await fetch(file.url, { method: 'HEAD' })).status;
     await plain(app, 'messages/delete', { ...LESSON, id: sent.id });
     await site.settled();
-    assert.equal(await status(), 200);
+    assert.equal(await status(file), 200);
     await plain(app, 'messages/delete', { ...LESSON, id: second.id });
-    await until(async () => (await status()) === 410, 'the file has ended');
+    await until(async () => (await status(file)) === 410, 'the file has ended');
     assert.equal((await send(app, fields)).deleted, true);
   },
 );
+
+withLesson('files end with a removed conversation or chatroom, unless another message has them', async (app) => {
+  await plain(app, 'rooms/put', { id: 'show' });
+  const [own, shared, shown] = await Promise.all(['own', 'shared', 'shown'].map((name) => upload(app, name, name)));
+  await send(app, { file: own.id });
+  await send(app, { file: shared.id });
+  await plain(app, 'messages/send', { from: 'tom', to: 'ann', file: shared.id });
+  await plain(app, 'messages/send', { from: 'tom', room: 'show', file: shown.id });
+  await site.settled();
+
+  await plain(app.west, 'conversations/remove', { id: 'lesson' });
+  await until(async () => (await status(own)) === 410, 'the file of the conversation has ended');
+  assert.equal(await status(shown), 200);
+
+  await createLesson(app);
+  const later = await upload(app, 'own', 'own');
+  await send(app, { file: later.id });
+  await plain(app, 'rooms/remove', { id: 'show' });
+  await until(async () => (await status(shown)) === 410, 'the file of the chatroom has ended');
+  assert.deepEqual([await status(shared), await status(later)], [200, 200]);
+});
+
+withLesson('a repeated upload and send store one file and one message', async (app) => {
+  async function job(bytes = 'sheet') {
+    const { id } = await upload(app, 'sheet.txt', bytes);
+    return send(app, { file: id, text: 'For Monday', key: 'sheet-7' });
+  }
+
+  const [first, ...others] = await Promise.all([job(), job()]);
+  assert.deepEqual([...others, await job()], [first, first]);
+  assert.equal((await app.call('file/query', { userId: 'tom' })).files.length, 1);
+  await assert.rejects(job('other'), { status: 409 });
+  assert.notEqual((await upload(app, 'sheet.txt', 'sheet', 'ann')).url, first.file.url);
+  assert.notEqual((await upload(app, 'copy.txt', 'sheet')).url, first.file.url);
+
+  await plain(app, 'messages/delete', { ...LESSON, id: first.id });
+  assert.notEqual((await upload(app, 'sheet.txt', 'sheet')).url, first.file.url);
+  const { id, deleted } = await job();
+  assert.deepEqual([id, deleted], [first.id, true]);
+});
 
 withLesson('a damaged picture is sent as a file', async (app) => {
   const { id, url } = await upload(app, 'Cut.PNG', PICTURE.subarray(0, 60));
@@ -167,6 +221,17 @@ withLesson('a damaged picture is sent as a file', async (app) => {
   const { type, content } = await send(app, { file: id });
 
   assert.deepEqual([type, content], ['RC:FileMsg', { name: 'Cut.PNG', size: 60, type: 'png', fileUrl: url }]);
+});
+
+withLesson('a small file with huge dimensions is not shown as a picture', async (app) => {
+  const gif = (side) => {
+    const bytes = Buffer.from('GIF89a....\x80\0\0\0\0\0\xff\xff\xff,\0\0\0\0\x01\0\x01\0\0\x02\x02D\x01\0;', 'latin1');
+    for (const offset of [6, 8]) bytes.writeUInt16LE(side, offset);
+    return bytes;
+  };
+  const typeOf = async (bytes) => (await send(app, { file: (await upload(app, 'a.gif', bytes)).id })).type;
+
+  assert.deepEqual([await typeOf(gif(1)), await typeOf(gif(65_535))], ['RC:GIFMsg', 'RC:FileMsg']);
 });
 
 site.test('an upload whose bytes differ from its proof stores nothing', {}, async (app) => {
@@ -197,6 +262,7 @@ withLesson('a key sends one message: at once, at another node, and after an edit
   await assert.rejects(send(app, { ...fields, from: 'ann' }), { status: 409 });
 
   const edited = await plain(app, 'messages/edit', { ...LESSON, id: first.id, text: 'twice' });
+  await assert.rejects(send(app, { ...fields, from: 'ann', text: 'other' }), { status: 409 });
   await plain(app, 'users/ban', { id: 'tom' });
   assert.deepEqual(await send(app, fields), edited);
   assert.deepEqual(await texts(app), ['twice']);
@@ -214,4 +280,30 @@ withLesson('a key belongs to its place, outlasts a refusal, and brings back noth
   const { id, deleted, text } = await send(app, fields);
   assert.deepEqual([id, deleted, text], [first.id, true, '']);
   assert.deepEqual((await texts(app)).filter(Boolean), []);
+
+  await plain(app, 'users/put', { id: 'bot' });
+  assert.equal((await send(app, fields)).text, 'hello');
+});
+
+withLesson('a key belongs to one direction of a private chat, and ends with its receiver', async (app) => {
+  const welcome = () => plain(app, 'messages/send', { from: 'bot', to: 'zoe', text: 'Welcome', key: 'k' });
+  const first = await welcome();
+  await plain(app, 'messages/send', { from: 'zoe', to: 'bot', text: 'Thanks', key: 'k' });
+
+  await plain(app, 'users/erase', { id: 'zoe' });
+  await plain(app, 'users/put', { id: 'zoe' });
+
+  const second = await welcome();
+  assert.notEqual(second.id, first.id);
+  assert.deepEqual(await welcome(), second);
+  assert.deepEqual(await texts(app, { from: 'zoe', to: 'bot' }), ['Welcome']);
+});
+
+withLesson('a repetition can have the members of its content in another order', async (app) => {
+  const offer = (content) => send(app, { type: 'App:Offer', content, key: 'k' });
+
+  const first = await offer({ price: 7, at: [{ day: 1, hour: 2 }] });
+
+  assert.deepEqual(await offer({ at: [{ hour: 2, day: 1 }], price: 7 }), first);
+  await assert.rejects(offer({ at: [{ hour: 1, day: 2 }], price: 7 }), { status: 409 });
 });
