@@ -173,6 +173,24 @@ test('no argument keeps an id out of an entry, and a refused call is marked', as
   );
 });
 
+test('a call that only reads is no change, and a plain call fails with its own error', async () => {
+  const login = await root.admit({ name: 'Cal', role: 'all' });
+  for (const [path, fields] of [
+    ['user/info', { userId: 'ann' }],
+    ['api/users/unread', { id: 'ann' }],
+    ['api/conversations/get', { id: 'missing' }],
+  ])
+    await login.call('api.call', { app, path, json: JSON.stringify(fields) });
+  assert.deepEqual(
+    (await linesOf('Cal')).filter((text) => text.includes('api.call')),
+    [
+      'read api.call [test] path=user/info userId=ann',
+      'read api.call [test] path=api/users/unread id=ann',
+      'read api.call [test] path=api/conversations/get id=missing failed: not_found',
+    ],
+  );
+});
+
 test('the entry of a new app has its key', async () => {
   const { key } = await root.call('apps.create', { name: 'Blog' });
   const [newest] = await entries({ text: 'apps.create' });

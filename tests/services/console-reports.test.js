@@ -184,6 +184,12 @@ site.test(
     assert.deepEqual(inRoom, { bannedFromApp: inGroup.bannedFromApp, muted: null, banned: null });
     assert.deepEqual(others, Array(2).fill({ bannedFromApp: null, muted: null, banned: null }));
 
+    await app.operate('groups.remove', { group: 'club', users: ['bo'] });
+    assert.deepEqual(
+      (await app.operate('users.penalties', { of })).penalties.map(({ isOutside }) => isOutside),
+      [undefined, undefined, true, undefined],
+    );
+
     const login = await manager(app);
     for (const invalid of [[], Array(1001).fill({ user: 'eve' }), [{ user: 'eve', group: 'club', room: 'show' }]])
       await login.refused('users.penalties', { of: invalid }, 'invalid');

@@ -81,12 +81,15 @@ pub(crate) struct Entry {
     #[serde(flatten)]
     pub action: Action,
     failed: Option<Code>,
+    /// A word that is more specific than `failed`, such as the error of a plain call.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    reason: Option<String>,
 }
 
 impl Entry {
     /// The entry as administrators see it. `id` is the name of its record.
     fn describe(self, id: Arc<str>) -> AuditEntry {
-        let Self { at, node, actor, action, failed } = self;
+        let Self { at, node, actor, action, failed, reason } = self;
         AuditEntry {
             id,
             at,
@@ -98,7 +101,7 @@ impl Entry {
             app: action.app,
             target: action.target,
             is_change: action.is_change,
-            failed: failed.map(word),
+            failed: reason.or_else(|| failed.map(word)),
         }
     }
 }
@@ -181,8 +184,14 @@ impl Audit {
 
         // The suffix keeps entries with the same time apart.
         let name = format!("{}-{:016x}", name_prefix(now), self.hub.new_id().0 as u64);
-        let mut entry =
-            Entry { at: now.millis(), node: self.node.clone(), actor: actor.clone(), action, failed: None };
+        let mut entry = Entry {
+            at: now.millis(),
+            node: self.node.clone(),
+            actor: actor.clone(),
+            action,
+            failed: None,
+            reason: None,
+        };
 
         let written = self.write(&name, &entry).await;
         if let Err(error) = &written {
@@ -199,6 +208,7 @@ impl Audit {
         let result = work.await;
         if let (Ok(()), Err(error)) = (written, &result) {
             entry.failed = Some(error.code);
+            entry.reason.clone_from(&error.reason);
             // Without the mark, the entry still records the attempt.
             let _ = self.write(&name, &entry).await;
         }

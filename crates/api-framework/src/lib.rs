@@ -195,10 +195,9 @@ async fn handle(State(api): State<Arc<Api>>, request: Request) -> Response {
         metrics.api_requests.with_label_values(&[path]).inc();
     }
     if let Err(error) = &outcome {
-        let label = if format == Format::Plain { error.kind.name() } else { error.code.numbers().label };
-        metrics.api_errors.with_label_values(&[label]).inc();
+        metrics.api_errors.with_label_values(&[error_label(error, format)]).inc();
     }
-    log(&parts, started, outcome.as_ref().err());
+    log(&parts, format, started, outcome.as_ref().err());
 
     reply::respond(format, parts.uri.path(), outcome)
 }
@@ -372,7 +371,12 @@ async fn drain(mut body: Body, timeout: Duration) {
     let _ = tokio::time::timeout(timeout.min(Duration::from_secs(5)), read).await;
 }
 
-fn log(parts: &Parts, started: Instant, error: Option<&ApiError>) {
+/// The word or number by which the response names the error.
+fn error_label(error: &ApiError, format: Format) -> &'static str {
+    if format == Format::Plain { error.kind.name() } else { error.code.numbers().label }
+}
+
+fn log(parts: &Parts, format: Format, started: Instant, error: Option<&ApiError>) {
     let header = |name: &str| parts.headers.get(name).and_then(|value| value.to_str().ok());
     let short = |text, max| str::get(text, ..max).unwrap_or(text);
     let app = header("app-key").or_else(|| header("rc-app-key"));
@@ -386,7 +390,7 @@ fn log(parts: &Parts, started: Instant, error: Option<&ApiError>) {
         return;
     };
 
-    let code = error.code.numbers().number;
+    let code = tracing::field::display(error_label(error, format));
     match error.code {
         Code::Internal => {
             tracing::error!(app, path, request, ms, code, %error, "server API call failed");

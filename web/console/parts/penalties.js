@@ -36,12 +36,13 @@ export async function withPenalties(view, rows, offenderOf) {
 }
 
 /** The badges below the name of a user. @param {Ends} ends */
-export const runningPenalties = ({ bannedFromApp, ...inPlace }) =>
+export const runningPenalties = ({ bannedFromApp, isOutside, ...inPlace }) =>
   h(
     'div',
     { class: 'penalties' },
     bannedFromApp ? badge('bad', t('penalty.app', { until: ending(bannedFromApp) })) : null,
     penaltyBadges(inPlace),
+    isOutside ? badge('plain', t('penalty.outside')) : null,
   );
 
 /**

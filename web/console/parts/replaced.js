@@ -8,7 +8,7 @@ import { note } from './layout.js';
 
 /** @typedef {import('../types.js').Ends} Ends */
 
-/** The operations that replace a penalty. @type {Record<string, keyof Ends>} */
+/** The operations that replace a penalty. @type {Record<string, Exclude<keyof Ends, 'isOutside'>>} */
 const REPLACES = {
   'users.ban': 'bannedFromApp',
   'groups.mute': 'muted',

@@ -74,6 +74,11 @@ export const enModeration = {
   'reports.remove.title': 'Remove {name} from the group?',
   'reports.remove.text':
     'They get no further messages of this group. If they own it, another member becomes the owner.',
+  'reports.keep-out': 'Keep out of the group',
+  'reports.keep-out.title': 'Keep {name} out of the group?',
+  'reports.keep-out.text':
+    'They are no longer a member, so nobody is removed. If they left a hosted group themselves, they now count as removed: its current links no longer work for them.',
+  'penalty.outside': 'No longer in the group',
   'penalty.app': 'Banned from the app {until}',
   'replaces.ban': 'They are already banned {until}. The new ban replaces this one, even if it is shorter.',
   'replaces.mute': 'They are already muted {until}. The new mute replaces this one, even if it is shorter.',

@@ -70,6 +70,11 @@ export const zhModeration = {
   'reports.remove': '移出群聊',
   'reports.remove.title': '将“{name}”移出群聊？',
   'reports.remove.text': '移出后，该用户不再接收此群的消息。如果是群主，将由其他成员接任。',
+  'reports.keep-out': '阻止重新入群',
+  'reports.keep-out.title': '阻止“{name}”重新入群？',
+  'reports.keep-out.text':
+    '该用户已不在群中，因此不会移出任何人。如果是主动退出托管群，此后按被移出处理，该群现有的入群链接对其失效。',
+  'penalty.outside': '已不在群中',
   'penalty.app': '账号已封禁（{until}）',
   'replaces.ban': '该用户已被封禁（{until}）。再次封禁将覆盖原有期限，即使新的期限更短。',
   'replaces.mute': '该用户已被禁言（{until}）。再次禁言将覆盖原有期限，即使新的期限更短。',

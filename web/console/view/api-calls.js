@@ -17,6 +17,9 @@ import { appFrame } from './app-frame.js';
 /** Not the name of any parameter. */
 const BODY = 'json body';
 
+/** The call that the page opens with. It changes nothing. */
+const FIRST_CALL = 'api/conversations/list';
+
 /** The descriptions mark code with backticks. @param {string} doc */
 const plain = (doc) => doc.replaceAll('\x60', '');
 
@@ -25,7 +28,7 @@ export async function apiView(view) {
   const { subjects } = await call('api.list');
   const calls = subjects.flatMap((subject) => subject.calls);
   const chosen =
-    calls.find(({ path }) => path === view.params.path) ?? calls.find(({ path }) => path === 'user/info') ?? calls[0];
+    calls.find(({ path }) => path === view.params.path) ?? calls.find(({ path }) => path === FIRST_CALL) ?? calls[0];
 
   const groups = subjects.map((subject) => {
     const options = subject.calls.map(({ path }) => h('option', { selected: path === chosen.path }, path));
@@ -61,13 +64,14 @@ function parametersOf(values) {
 }
 
 /** @param {View} view @param {import('../types.js').ApiCall} chosen @param {HTMLElement} response */
-function callForm(view, { path, parameters }, response) {
-  const inputs = parameters.map(({ name, doc, required }) =>
-    textArea(required ? t('api.required', { name }) : name, name, { rows: 1, help: plain(doc) }),
-  );
+function callForm(view, { path, parameters, isChange }, response) {
+  const inputs = parameters.map(({ name, doc, required, isJson }) => {
+    const help = isJson ? `${t('api.as-json')} ${plain(doc)}` : plain(doc);
+    return textArea(required ? t('api.required', { name }) : name, name, { rows: 1, help });
+  });
   const fields = [
     h('div', { class: 'columns' }, inputs),
-    inputs.length > 0 && hint(t('api.repeat')),
+    inputs.length > 0 && hint(t(path.startsWith('api/') ? 'api.values' : 'api.repeat')),
     h('details', {}, h('summary', {}, t('api.json')), textArea(t('api.body'), BODY)),
   ];
 
@@ -82,7 +86,7 @@ function callForm(view, { path, parameters }, response) {
   }
 
   /** @param {import('../types.js').Values} values */
-  function submit(values) {
+  function confirm(values) {
     ask(phrase('api.title', path), phrase('api.warning', view.appName), {
       fields: [],
       label: t('api.send'),
@@ -91,6 +95,6 @@ function callForm(view, { path, parameters }, response) {
     });
   }
 
-  const element = form({ fields, label: t('api.send'), submit });
+  const element = form({ fields, label: t('api.send'), submit: isChange ? confirm : send });
   return element;
 }

@@ -27,6 +27,7 @@ import { banOptions } from './user.js';
 
 /** @typedef {import('../types.js').View} View */
 /** @typedef {import('../types.js').Case} Case */
+/** @typedef {Case & {ends: import('../types.js').Ends}} Row */
 
 /** @param {View} view */
 export async function reportsView(view) {
@@ -64,7 +65,7 @@ function offenderOf({ message }) {
 /**
  * Who has sent the message, where and when.
  * @param {View} view
- * @param {Case & {ends: import('../types.js').Ends}} reportCase
+ * @param {Row} reportCase
  */
 function origin(view, { message, ends }) {
   return h(
@@ -96,14 +97,15 @@ function copyCell(view, { id, message, copy, files }) {
   );
 }
 
-/** The penalties that the conversation of the message has. @param {View} view @param {Case['message']} message */
-function penaltyButtons(view, message) {
+/** The penalties that the conversation of the message has. @param {View} view @param {Row} row */
+function penaltyButtons(view, { message, ends }) {
   const sender = { id: message.from, name: message.name };
   if (isToUser(message)) return [];
   if (message.kind === 'chatroom') return roomPenaltyButtons(view, message.to, sender);
 
   const removal = offeringDeletion({
-    key: 'reports.remove',
+    // A sender who has left can still be kept from returning, and their messages can be deleted.
+    key: ends.isOutside ? 'reports.keep-out' : 'reports.remove',
     target: fullName(sender),
     request: () => ({ group: message.to, users: [sender.id] }),
     isDanger: true,
@@ -125,14 +127,14 @@ function endFilesButton(view, { message, files, isModerated }) {
   return operation(view, 'messages.recall', { ...options, request: () => keyOf(message) });
 }
 
-/** @param {View} view @param {Case} reportCase */
+/** @param {View} view @param {Row} reportCase */
 function caseButtons(view, reportCase) {
   const { id, message } = reportCase;
   const sender = { id: message.from, name: message.name };
   return actions(
     view.may('reports.context') && contextButton(view, reportCase),
     recallButton(view, message, { isInRow: true }) ?? endFilesButton(view, reportCase),
-    penaltyButtons(view, message),
+    penaltyButtons(view, reportCase),
     operation(view, 'users.ban', { key: 'reports.ban', ...banOptions(sender), isInRow: true }),
     h('a', { class: 'link', href: view.href('message', keyOf(message)) }, t('messages.trace')),
     operation(view, 'reports.close', { target: fullName(sender), request: () => ({ id }), isInRow: true }),

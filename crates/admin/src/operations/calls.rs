@@ -30,6 +30,8 @@ const JSON: &str = "application/json";
 const MAX_RESPONSE: usize = 64 << 20;
 /// The `type` with which `sensitiveword/list` returns both the blocked and the replaced words.
 const ALL_WORDS: u8 = 2;
+/// The last segments of the paths of calls that only read.
+const READING_VERBS: [&str; 6] = ["get", "list", "query", "info", "unread", "checkOnline"];
 
 impl Call {
     /// Signs and makes a call of the server API. Returns the status and the body of its response.
@@ -77,7 +79,13 @@ fn fields(status: StatusCode, body: &str) -> Result<Value> {
         | StatusCode::SERVICE_UNAVAILABLE => Code::Busy,
         _ => Code::Conflict,
     };
-    Err(code.because(fields["errorMessage"].as_str().or(fields["message"].as_str()).unwrap_or(body)))
+    let message = fields["errorMessage"].as_str().or(fields["message"].as_str()).unwrap_or(body);
+    Err(Error { reason: fields["error"].as_str().map(String::from), ..code.because(message) })
+}
+
+/// Whether a call can change something.
+fn is_change(api_call: &ApiCall) -> bool {
+    !api_call.paths[0].rsplit_once('/').is_some_and(|(_, verb)| READING_VERBS.contains(&verb))
 }
 
 /// All calls of the server API, by subject.
@@ -93,17 +101,22 @@ struct Subject {
 }
 
 #[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
 struct ListedCall {
     path: &'static str,
     doc: &'static str,
+    is_change: bool,
     parameters: Vec<Parameter>,
 }
 
 #[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
 struct Parameter {
     name: &'static str,
     doc: &'static str,
     required: bool,
+    /// Whether a trial gives its value as JSON, see [`Encoded::plain`].
+    is_json: bool,
 }
 
 fn describe(api_call: &ApiCall) -> ListedCall {
@@ -111,8 +124,14 @@ fn describe(api_call: &ApiCall) -> ListedCall {
         name: parameter.name,
         doc: parameter.doc.trim(),
         required: parameter.required,
+        is_json: api_call.is_plain() && !parameter.schema.is_text(),
     });
-    ListedCall { path: api_call.paths[0], doc: api_call.doc.trim(), parameters: parameters.collect() }
+    ListedCall {
+        path: api_call.paths[0],
+        doc: api_call.doc.trim(),
+        is_change: is_change(api_call),
+        parameters: parameters.collect(),
+    }
 }
 
 pub(super) async fn list(call: &Call, _: Nothing) -> Result<Catalogue> {
@@ -202,7 +221,8 @@ pub(super) async fn call(call: &Call, trial: Trial) -> Result<Response> {
     };
 
     let target = Target::of_call(path, &parameters).whole(Limit::Change)?;
-    let action = Action { action: "api.call".into(), app: call.app.clone(), target, is_change: true };
+    let action =
+        Action { action: "api.call".into(), app: call.app.clone(), target, is_change: is_change(api_call) };
 
     // A call that fails is marked in the audit log, but the administrator still gets its response.
     let mut failed_response = None;

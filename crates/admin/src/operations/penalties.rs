@@ -47,6 +47,9 @@ struct Ends {
     banned_from_app: Option<u64>,
     muted: Option<u64>,
     banned: Option<u64>,
+    /// Whether the request names a group of which the user is not a member.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    is_outside: bool,
 }
 
 fn read_ends(view: View<'_>, user: &UserKey, place: Place, now: Timestamp) -> StoreResult<Ends> {
@@ -62,10 +65,18 @@ fn read_ends(view: View<'_>, user: &UserKey, place: Place, now: Timestamp) -> St
         Ok(running(fact.and_then(|fact| fact.time())))
     };
 
+    let is_outside = match &group {
+        Some(group) if group.kind != Kind::Chatroom => {
+            !view.store.member(group.conversation(), user.id())?.is_member()
+        }
+        _ => false,
+    };
+
     Ok(Ends {
         banned_from_app: running(Account::read(view, user)?.banned_until),
         muted: in_group(MemberSetting::Muted)?,
         banned: in_group(MemberSetting::Banned)?,
+        is_outside,
     })
 }
 
