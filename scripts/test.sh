@@ -21,6 +21,7 @@ STEPS=(
     "sdk:main:javascript:the browser SDK"
     "vendor:main:javascript:RongCloud's server SDK for Node.js"
     "page:main:javascript:the logic of the chat page"
+    "media:main:media:calls in the page and the element"
 
     "services-extended:extended:further-javascript:other servers, such as nginx and SeaweedFS, and further cases of each feature"
     "sdk-extended:extended:further-javascript:further cases of the browser SDK"
@@ -46,7 +47,7 @@ STEPS=(
     "dependencies:extended:rest:the licences and sources of the crates"
 )
 QUICK=(format eslint types clippy unit page)
-NEED_PROGRAM=(services browser sdk generated vendor packages calls manual {services,browser,sdk,generated,vendor}-extended)
+NEED_PROGRAM=(services browser media sdk generated vendor packages calls manual {services,browser,sdk,generated,vendor}-extended)
 # These use the CPU time that the tests with real nodes leave.
 LOWEST_PRIORITY=(compile-extended format eslint types php python clippy rustdoc)
 # These give way less. At the lowest priority, they would get 1 % of a core on a busy machine.
@@ -143,6 +144,8 @@ run_lanes() {
     # Two of the next lanes use these packages, and must not install them at the same time.
     if among generated "${names[@]}"; then (npm_packages tests/support) || true; fi
     { together rust pure >&3 | run_lane javascript; } 3>&1
+    # A call ends if its page gets too little CPU time, so these tests run alone.
+    run_lane media
 
     # Cargo locks the target directory, so Rust tests beside clippy would wait for its end.
     together cargo further-javascript

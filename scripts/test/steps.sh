@@ -88,6 +88,11 @@ step_browser() {
     npm_tests tests/browser test
 }
 
+step_media() {
+    npm_packages tests/support sdk/js tests/browser
+    npm_tests tests/browser test:media
+}
+
 step_sdk() {
     npm_packages tests/support sdk/js
     npm_tests sdk/js test

@@ -2,12 +2,12 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { jwt } from '../support/signing.js';
-import { until } from '../support/wait.js';
-import { button, CHROMIUM_ONLY, devicesOf, inState, isSounding, plays, released, useCalls } from './support/calls.js';
-import { inspect } from './support/chat-page.js';
-import { DESK, Person, PHONE } from './support/person.js';
-import { watchToasts } from './support/watch.js';
+import { jwt } from '../../support/signing.js';
+import { until } from '../../support/wait.js';
+import { button, CHROMIUM_ONLY, devicesOf, inState, isSounding, plays, released, useCalls } from '../support/calls.js';
+import { inspect } from '../support/chat-page.js';
+import { DESK, Person, PHONE } from '../support/person.js';
+import { watchToasts } from '../support/watch.js';
 
 useCalls();
 

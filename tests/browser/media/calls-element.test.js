@@ -2,10 +2,10 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { until } from '../support/wait.js';
-import { button, CHROMIUM_ONLY, devicesOf, inState, isSounding, plays, released, useCalls } from './support/calls.js';
-import { Person } from './support/person.js';
-import { Visitor } from './support/site.js';
+import { until } from '../../support/wait.js';
+import { button, CHROMIUM_ONLY, devicesOf, inState, isSounding, plays, released, useCalls } from '../support/calls.js';
+import { Person } from '../support/person.js';
+import { Visitor } from '../support/site.js';
 
 useCalls();
 
