@@ -21,6 +21,9 @@ const ASKS_FOR_AGENT = /\b(agent|human|a (real )?person)\b|人工(?!智能)/i;
 /** @param {TicketMessage} question */
 const needsAgent = (question) => !suitsModel(question) || ASKS_FOR_AGENT.test(question.text);
 
+/** Whether the chat has refused to quote a message, for example a recalled one. @param {{kind?: string}} error */
+const refusesQuote = ({ kind }) => kind === 'not_found' || kind === 'not_allowed';
+
 /** Stands in for a table of your database. @type {Map<string, Ticket>} */
 export const tickets = new Map();
 
@@ -30,6 +33,10 @@ export class Ticket {
   #lastStep = Promise.resolve();
   /** The visitor's messages that wait for the next step. @type {TicketMessage[]} */
   #questions = [];
+  /** The id of the question that the handover quotes. @type {string | null} */
+  #topic = null;
+  /** @type {(() => Promise<unknown>) | undefined} */
+  #deleteHandover;
 
   /**
    * @param {{id: string, name: string}} visitor
@@ -37,11 +44,9 @@ export class Ticket {
    */
   constructor(visitor, texts) {
     this.id = `ticket-${visitor.id}`;
-    this.number = `${texts.ticket} ${visitor.id.slice(-4)}`;
+    this.title = `${texts.ticket} ${visitor.id.slice(-4)}`;
     this.visitor = visitor;
     this.texts = texts;
-    /** The card above the messages. While it only repeats the name of the help desk, the visitor does not see it. */
-    this.subject = { title: texts.support, text: null };
   }
 
   /** Stores the ticket, unless the visitor has one. Returns the stored one. */
@@ -65,6 +70,7 @@ export class Ticket {
       // One answer covers all messages that have arrived meanwhile.
       const questions = this.#questions.splice(0);
       if (this.#holder !== ASSISTANT || questions.length === 0) return;
+      for (const question of questions) this.#noteTopic(question);
       if (!model || questions.some(needsAgent)) return this.#handOver();
 
       try {
@@ -80,7 +86,11 @@ export class Ticket {
   /** Returns whether the agent has the ticket afterwards. @param {{id: string, name: string}} agent */
   take(agent) {
     return this.#inTurn(async () => {
-      if (this.#holder === QUEUE) await this.#moveTo(agent, this.texts.taken.replace('{name}', agent.name));
+      if (this.#holder === QUEUE) {
+        // Its quote is a copy of the visitor's words, which would stay on the disk after an erasure.
+        await this.#deleteHandover?.();
+        await this.#moveTo(agent, { text: this.texts.taken.replace('{name}', agent.name) });
+      }
       return this.#holder === agent;
     });
   }
@@ -88,17 +98,31 @@ export class Ticket {
   /** Returns whether the ticket is closed afterwards. @param {{id: string}} agent */
   close(agent) {
     return this.#inTurn(async () => {
-      if (this.#holder === agent) await this.#moveTo(ASSISTANT, this.texts.closed);
+      if (this.#holder === agent) await this.#moveTo(ASSISTANT, { text: this.texts.closed });
       return this.#holder === ASSISTANT;
     });
   }
 
-  /** Nobody else would repeat this step, so it goes on until the chat works again. */
+  /** "An agent, please" does not replace the question before it. @param {TicketMessage} question */
+  #noteTopic({ id, text }) {
+    const isQuestion = text.trim() !== '' && !ASKS_FOR_AGENT.test(text);
+    if (isQuestion || !this.#topic) this.#topic = id;
+  }
+
+  /**
+   * The notice alerts the agents, and their queue shows the question that it quotes. Nobody else would repeat this
+   * step, so it goes on until the chat works again.
+   */
   async #handOver() {
     for (;;) {
       try {
-        return await this.#moveTo(QUEUE);
+        this.#deleteHandover = await this.#moveTo(QUEUE, { text: this.texts.handedOver, replyTo: this.#topic });
+        return;
       } catch (error) {
+        if (this.#topic && refusesQuote(error)) {
+          this.#topic = null;
+          continue;
+        }
         console.error(`Cannot hand ${this.id} over yet: ${error.message}`);
         await sleep(RETRY_MS);
       }
@@ -108,13 +132,13 @@ export class Ticket {
   /**
    * If the chat fails, the holder stays, and the step can be repeated.
    * @param {{id: string} | typeof QUEUE} holder
-   * @param {string} [notice]
+   * @param {{text: string, replyTo?: string | null}} notice
    */
   async #moveTo(holder, notice) {
-    // A message about the handover would cover the visitor's question in the queue, so the card announces it.
-    this.subject = { title: this.number, text: holder === QUEUE ? this.texts.handedOver : null };
-    await setStaff(this, holder === QUEUE ? AGENTS : [holder], notice);
+    const deleteNotice = await setStaff(this, holder === QUEUE ? AGENTS : [holder], notice);
     this.#holder = holder;
+    this.#topic = null;
+    return deleteNotice;
   }
 
   /** @template T @param {() => Promise<T>} step */

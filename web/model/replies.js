@@ -71,7 +71,7 @@ export function referenceTo(m) {
  * What the quote of a reply shows. The reply's sender can have forged the quote, so the original is shown if the page
  * has it.
  *
- * @param {import('./rows.js').Bubble} row
+ * @param {{item: Message} & Pick<import('./rows.js').Bubble, 'what' | 'original'>} row
  * @returns {{message: Message, from: string, isUnverified: boolean} | undefined} undefined: it is no reply
  */
 export function shownQuote({ item, what: { quote }, original }) {

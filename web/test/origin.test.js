@@ -7,6 +7,7 @@ import { test } from 'node:test';
 import * as content from '../model/content.js';
 import { rowsOf } from '../model/rows.js';
 import { messaging } from '../service/messaging.js';
+import { listQuote } from '../view/preview.js';
 import { actionsOf } from '../view/thread/message-menu.js';
 import { rowValues } from '../view/thread/row.js';
 import { annsStore, FakeClient, groupMessage, message, settle, ui, rowActions } from './support/client.js';
@@ -24,6 +25,24 @@ const bulletin = (operatorUserId, data) => ({
 });
 const INFO = { type: 'RC:InfoNtf', content: { message: 'Pay' } };
 const REMOVAL = { type: 'RC:DizNtf', content: { type: 4, extension: 'ann', operator: 'boss' } };
+
+test("the list shows the quote of the back end's reply to somebody else, and no other", () => {
+  const { people } = annsStore();
+  const listed = (quote, origin) => {
+    const content = {
+      content: 'Soon',
+      referMsg: { content: 'When?' },
+      referMsgUid: '1',
+      referMsgUserId: 'cy',
+      ...quote,
+    };
+    return listQuote(ui, groupMessage(2, { type: 'RC:ReferenceMsg', content, origin }), people);
+  };
+  assert.equal(listed({}, 'server'), '“When?” ');
+  assert.equal(listed({}), '');
+  assert.equal(listed({ referMsgUserId: 'ann' }, 'server'), '');
+  assert.equal(listed({ referMsg: { content: '' }, referMsgStatus: 2 }, 'server'), '');
+});
 
 test("the server's notices are shown as they are", () => {
   assert.equal(line(bulletin('boss'), { origin: 'server' }), 'The Boss changed the announcement: Pay');

@@ -4,6 +4,7 @@
 
 import { isHidden } from '../model/blocked.js';
 import { describe, isNotice, preview } from '../model/content.js';
+import { shownQuote } from '../model/replies.js';
 import { h } from './dom.js';
 import { pictureSource } from './media.js';
 
@@ -39,3 +40,15 @@ export const audienceMark = (ui, m) => (m.to_users?.length && !isNotice(m) ? `${
 
 /** The line for a message where nothing else shows its audience. @type {typeof previewIn} */
 export const markedPreview = (ui, m, people) => audienceMark(ui, m) + screenedPreview(ui, m, people);
+
+/**
+ * The quote with which a row of the list begins, or ''. Only a reply of the back end has one, because clients can forge
+ * theirs. The author of the original sees just the answer.
+ *
+ * @type {typeof previewIn}
+ */
+export function listQuote(ui, m, people) {
+  const quote = m.origin === 'server' && !isHidden(m, people) && shownQuote({ item: m, what: describe(m) });
+  if (!quote || quote.message.recalled || quote.from === people.me.id) return '';
+  return `“${screenedPreview(ui, { ...quote.message, mine: false }, people)}” `;
+}

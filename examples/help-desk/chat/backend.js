@@ -14,15 +14,16 @@ export const chatToken = ({ id, name, role }) =>
   hongyan.token(id, { name, scope: { groups: true, guest: role === 'visitor', bot: role === 'assistant' } });
 
 /** A repeated call does not bring back the assistant once it has handed over. */
-export const openConversation = ({ id, subject, visitor }) =>
-  conversations.put(id, { ...subject, members: { [visitor.id]: 'write', [ASSISTANT.id]: 'write' } });
+export const openConversation = ({ id, title, visitor }) =>
+  conversations.put(id, { title, members: { [visitor.id]: 'write', [ASSISTANT.id]: 'write' } });
 
-/** Adds this staff, and removes the rest. Both get the notice. */
-export async function setStaff({ id, subject }, staff, notice) {
+/** Adds this staff, and removes the rest. Both get the notice. Returns a function that deletes it. */
+export async function setStaff({ id }, staff, notice) {
   const rest = STAFF.filter((one) => !staff.some((chosen) => chosen.id === one.id));
-  await conversations.update(id, { ...subject, members: new Map(staff.map((one) => [one.id, 'write'])) });
-  if (notice) await messages.send({ conversation: id, from: ASSISTANT.id, text: notice });
+  await conversations.update(id, { members: new Map(staff.map((one) => [one.id, 'write'])) });
+  const sent = await messages.send({ conversation: id, from: ASSISTANT.id, ...notice });
   await conversations.update(id, { members: new Map(rest.map((one) => [one.id, null])) });
+  return () => messages.delete({ conversation: id, id: sent.id });
 }
 
 /** The assistant is a client like any other. It gets the messages of a ticket while it is a member. */

@@ -5,6 +5,7 @@ import { createHmac } from 'node:crypto';
 import { EventEmitter, once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { after, afterEach, before, describe } from 'node:test';
+import { Backend } from '../../../sdk/js/server/index.js';
 import { needs } from '../../support/needs.js';
 import { client, text } from '../../support/sdk-client.js';
 import { passes, until } from '../../support/wait.js';
@@ -169,6 +170,7 @@ describe('the marketplace', { skip: needs('php') }, () => {
 });
 
 describe('the help desk', () => {
+  const HANDED_OVER = 'An agent will answer you here soon.';
   const reader = new EventEmitter();
   const requests = [];
   let model;
@@ -186,6 +188,9 @@ describe('the help desk', () => {
         await once(reader, 'has written again');
         yield* ['Good morning!', END];
         break;
+      case 'Is order 17 lost?':
+        await once(reader, 'has recalled');
+        throw new Error('the model is down');
       case 'Can I return it?':
         yield* ['Within 30 days.', END];
         break;
@@ -212,8 +217,8 @@ describe('the help desk', () => {
     const visitor = await connect(t, desk, session);
     const ticket = `ticket-${visitor.user}`;
     assert.equal(await statusOf(session, '/tickets'), 200);
-    await visitor.send(text(question, ticket, { kind: GROUP }));
-    return { session, visitor, ticket };
+    const message = await visitor.send(text(question, ticket, { kind: GROUP }));
+    return { session, visitor, ticket, message };
   }
 
   it('the assistant streams an answer and hands over, and an agent takes and closes the ticket', async () => {
@@ -242,22 +247,14 @@ describe('the help desk', () => {
     await visitor.say('An agent, please');
     await hasMembers(site, ticket, ['ann', 'bo', 'visitor']);
 
-    await visitor.page.getByText('An agent will answer you here soon.').waitFor();
+    await visitor.message(HANDED_OVER).waitFor();
 
-    // The queue shows the visitor's latest message.
-    await ann.page.locator('.chat-item', { hasText: 'An agent, please' }).waitFor();
-    await visitor.say('My parcel 4711 is late');
-    const row = ann.page.locator('.chat-item', { hasText: /Ticket \w{4}/ });
-    await row.getByText('My parcel 4711 is late').waitFor();
-
-    await act(visitor.message('My parcel 4711'), 'Recall');
-    await row.getByText('recalled a message').waitFor();
-    await row.click();
-    await ann.message('When does it arrive?').waitFor();
-    assert.equal(await ann.page.getByText('My parcel').count(), 0);
+    // The queue shows the question, although the request for an agent and the notice are newer.
+    await ann.page.locator('.chat-item', { hasText: 'When does it arrive?' }).click();
+    await ann.message('Within three working days.').waitFor();
     await choose(ann, 'Take this ticket');
     await hasMembers(site, ticket, ['ann', 'visitor']);
-    await visitor.page.getByText('An agent will answer you here soon.').waitFor({ state: 'hidden' });
+    await visitor.page.locator('.bubble', { hasText: HANDED_OVER }).waitFor({ state: 'detached' });
     await ann.say('How can I help?');
     await visitor.message('How can I help?').waitFor();
 
@@ -320,19 +317,65 @@ describe('the help desk', () => {
     const { visitor, ticket } = await ask(t, site, 'Can I return a cake?');
     await hasMembers(site, ticket, ['ann', 'bo', 'visitor']);
 
-    assert.deepEqual(await lastTexts(visitor, ticket, 1), ['You can return any item, unless']);
+    const texts = ['You can return any item, unless', HANDED_OVER];
+    assert.deepEqual((await lastTexts(visitor, ticket, 2)).sort(), texts.sort());
     assert.match(site.log, /limit of 2000 tokens \(MODEL_MAX_TOKENS\)/);
   });
 
-  it('the queue has the question as its last message, and no copy of it', async (t) => {
-    const { session, ticket } = await ask(t, site, 'Can a human help?');
-    await hasMembers(site, ticket, ['ann', 'bo', 'visitor']);
-    assert.equal(await statusOf(session, '/tickets'), 200);
+  const rowOf = (agent, ticket) => agent.page.locator(`.chat-item[data-key$="${ticket}"]`);
 
-    const agent = await connect(t, site, await site.session('bo'));
-    const { subject } = (await agent.groups()).find(({ target }) => target === ticket);
-    assert.deepEqual(subject, { title: `Ticket ${ticket.slice(-4)}`, text: 'An agent will answer you here soon.' });
-    assert.deepEqual(await lastTexts(agent, ticket, 1), ['Can a human help?']);
+  it('a handover alerts the agents, and the queue shows the question until it is recalled', async (t) => {
+    const bo = await site.visit('/', 'bo');
+    await bo.page.getByText('Queue', { exact: true }).click(); // a page is silent before the first click
+    await bo.page.evaluate(() => {
+      OscillatorNode.prototype.start = () => (globalThis.hasSounded = true);
+      OscillatorNode.prototype.stop = () => {};
+    });
+    // The first of two tickets shows that the chat is connected.
+    await rowOf(bo, (await ask(t, site, 'A human, please')).ticket).waitFor();
+
+    const { visitor, ticket, message } = await ask(t, site, 'Where is parcel 4711?');
+    const row = rowOf(bo, ticket);
+    await row.getByText('Where is parcel 4711?').waitFor();
+    await shows(row.locator('.badge'), ['1, 1 unread message']);
+    await bo.page.waitForFunction(() => globalThis.hasSounded);
+
+    await visitor.recall({ ...message, kind: GROUP, target: ticket });
+    await row.getByText(HANDED_OVER, { exact: true }).waitFor();
+    await bo.page.reload();
+    await row.getByText(HANDED_OVER, { exact: true }).click();
+    await bo.message(HANDED_OVER).getByText('Message recalled').waitFor();
+    assert.equal(await bo.page.getByText('parcel 4711').count(), 0);
+    await bo.leave();
+  });
+
+  it('the question of an erased visitor is gone, and taking the ticket deletes the reply to it', async (t) => {
+    const { visitor, ticket } = await ask(t, site, 'Where is parcel 0815?');
+    await hasMembers(site, ticket, ['ann', 'bo', 'visitor']);
+    const bo = await site.session('bo');
+    const agent = await connect(t, site, bo);
+    const served = async () => JSON.stringify([await agent.groups(), await agent.history(GROUP, ticket)]);
+    assert.match(await served(), /"referMsg":\{"content":"Where is parcel 0815/);
+
+    await new Backend({ url: site.node.origin, key: site.node.key, secret: site.node.secret }).users.erase(
+      visitor.user,
+    );
+    await until(passes(async () => assert.doesNotMatch(await served(), /parcel 0815/)));
+    assert.match(await served(), /referMsg/);
+    assert.equal(await statusOf(bo, `/tickets/${ticket}/take`), 200);
+    assert.doesNotMatch(await served(), /referMsg/);
+  });
+
+  it('a question that is recalled before the handover does not stop it', async (t) => {
+    const { visitor, ticket, message } = await ask(t, site, 'Is order 17 lost?');
+    await until(() => reader.listenerCount('has recalled'), 'the model has the question');
+    await visitor.recall({ ...message, kind: GROUP, target: ticket });
+    reader.emit('has recalled');
+
+    await hasMembers(site, ticket, ['ann', 'bo', 'visitor']);
+    const { messages } = await visitor.history(GROUP, ticket);
+    assert.ok(messages.some(({ content }) => content?.content === HANDED_OVER));
+    assert.doesNotMatch(JSON.stringify(messages), /order 17/);
   });
 
   it('without a model, the agents get each ticket', async (t) => {

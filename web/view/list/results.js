@@ -10,7 +10,7 @@ import { fold } from '../../model/fold.js';
 import { matching } from '../../model/mentions.js';
 import { h, iconButton } from '../dom.js';
 import { drawer, rowDrawer } from '../draw.js';
-import { markedPreview } from '../preview.js';
+import { listQuote, markedPreview } from '../preview.js';
 import { rowButton } from './pieces.js';
 
 /**
@@ -130,7 +130,7 @@ export class Results {
     const { message } = this.store.latest(c.key);
     const isWithOne = c.kind === KIND.private || people.isPair(c);
     const withoutRemark = isWithOne ? people.own(people.partner(c)).name : (people.group(c.key)?.name ?? '');
-    const preview = message ? markedPreview(this.ui, message, people) : '';
+    const preview = message ? listQuote(this.ui, message, people) + markedPreview(this.ui, message, people) : '';
     const query = fold(this.query);
     return [fullName(people.peer(c)), withoutRemark, c.target, c.draft, preview].some((text) =>
       fold(text).includes(query),

@@ -11,7 +11,7 @@ import { fill, h, icon, iconButton } from '../dom.js';
 import { drawer } from '../draw.js';
 import { mentionsIn } from '../mentions.js';
 import { pressed } from '../menu.js';
-import { markedPreview } from '../preview.js';
+import { listQuote, markedPreview } from '../preview.js';
 import { progressIcon } from '../progress.js';
 import { typingText } from '../typing.js';
 import { badge, rowButton, spoken } from './pieces.js';
@@ -29,11 +29,14 @@ export function rowValues(ui, store, c) {
   const { t, texts } = ui;
   const { people } = store;
   const { message, failed } = store.latest(c.key);
-  const text = message ? markedPreview(ui, message, people) : '';
   const written = message && !isNotice(message) ? message : null;
   const partner = people.partner(c);
   const hasSender =
     written && !written.mine && written.from !== partner && (people.showsMembers(c) || c.kind === KIND.room);
+  const sender = hasSender ? t('list.from', { name: people.name(written.from, c.key), text: '' }) : '';
+  const words = message ? markedPreview(ui, message, people) : '';
+  const quote = message ? listQuote(ui, message, people) : '';
+  const text = quote ? quote + sender + words : words;
   const ownProgress = written?.mine ? progress(c, written) : null;
   const time = message?.time ?? c.touched;
   const isOpen = c.key === store.open;
@@ -52,7 +55,7 @@ export function rowValues(ui, store, c) {
     hasMoreUnread: c.partial && c.unread < MAX_UNREAD,
     typing: typingText(ui, store, c),
     draft: isOpen ? '' : c.draft.trim().slice(0, DRAFT_LENGTH),
-    sender: hasSender ? t('list.from', { name: people.name(written.from, c.key), text: '' }) : '',
+    sender: quote ? '' : sender,
     text,
     direction: directionOf(text, message ? mentionsIn(ui, message, text, people) : []),
     progress: failed ? /** @type {const} */ ('failed') : ownProgress,
