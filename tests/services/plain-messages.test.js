@@ -196,23 +196,37 @@ withLesson('files end with a removed conversation or chatroom, unless another me
   assert.deepEqual([await status(shared), await status(later)], [200, 200]);
 });
 
-withLesson('a repeated upload and send store one file and one message', async (app) => {
-  async function job(bytes = 'sheet') {
-    const { id } = await upload(app, 'sheet.txt', bytes);
+withLesson('a repeated upload and send store a second copy, and send one message', async (app) => {
+  async function job(bytes = 'sheet', name = 'sheet.txt') {
+    const { id } = await upload(app, name, bytes);
     return send(app, { file: id, text: 'For Monday', key: 'sheet-7' });
   }
 
   const [first, ...others] = await Promise.all([job(), job()]);
   assert.deepEqual([...others, await job()], [first, first]);
-  assert.equal((await app.call('file/query', { userId: 'tom' })).files.length, 1);
+  assert.equal((await app.call('file/query', { userId: 'tom' })).files.length, 3);
   await assert.rejects(job('other'), { status: 409 });
-  assert.notEqual((await upload(app, 'sheet.txt', 'sheet', 'ann')).url, first.file.url);
-  assert.notEqual((await upload(app, 'copy.txt', 'sheet')).url, first.file.url);
+  await assert.rejects(job('sheet', 'copy.txt'), { status: 409 });
 
   await plain(app, 'messages/delete', { ...LESSON, id: first.id });
-  assert.notEqual((await upload(app, 'sheet.txt', 'sheet')).url, first.file.url);
+  await until(async () => (await status(first.file)) === 410, 'the first copy has ended');
   const { id, deleted } = await job();
   assert.deepEqual([id, deleted], [first.id, true]);
+});
+
+withLesson('a deletion by the site ends one upload, and no other with the same name and bytes', async (app) => {
+  const sheet = () => upload(app, 'sheet.txt', 'sheet');
+  const deleted = await send(app, { file: (await sheet()).id });
+  const other = await plain(app, 'messages/send', { from: 'tom', to: 'ann', file: (await sheet()).id });
+  const unsent = await sheet();
+
+  const message = { fromUserId: 'tom', conversationType: 3, targetId: 'lesson', messageUID: deleted.id };
+  await app.call('message/recall', { ...message, sentTime: deleted.time, isAdmin: 1 });
+  await until(async () => (await status(deleted.file)) === 410, 'the file of the deleted message has ended');
+  await site.settled();
+
+  assert.equal(await status(other.file), 200);
+  assert.equal(await status((await send(app, { file: unsent.id })).file), 200);
 });
 
 withLesson('a damaged picture is sent as a file', async (app) => {

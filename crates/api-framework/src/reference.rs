@@ -29,8 +29,8 @@ const ABOUT_PLAIN_REQUESTS: &str = "A call is a `POST` request with one JSON obj
     Two headers authenticate each request:";
 
 const ABOUT_PLAIN_ERRORS: &str = "An error has the fields `error` and `message`. A program decides by `error`. \
-    `message` is for people, and can change. Every call can be repeated safely, with a new proof. For that, \
-    `messages/send` needs a `key`.";
+    `message` is for people, and can change. Every call can be repeated, with a new proof. A repeated \
+    `files/upload` stores a second copy. To send only one message, `messages/send` needs a `key`.";
 
 const EXAMPLE: &str = r#"HY_KEY=…       # hongyan app list
 HY_SECRET=…    # hongyan app list --show-secret

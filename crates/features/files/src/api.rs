@@ -99,7 +99,10 @@ call! {
     /// Stores a file. Pass its `id` to `messages/send` as `file`.
     ///
     /// The body is the file, and the fields are in the query. The limit is `files.max_size`. The type is
-    /// detected from the content. A repetition with the same `from`, name and bytes returns the same file.
+    /// detected from the content.
+    ///
+    /// A repeated upload stores a second copy. A copy that is never sent counts towards the quotas until
+    /// `file/delete`, `files.retention` or the erasure of its user deletes it.
     PlainUpload("api/files/upload") {
         /// The user who will send the file. It counts towards this user's quota.
         from: UserKey = "from",
@@ -117,7 +120,7 @@ impl PlainUpload {
         let received = files.receive_body(&self.from, request, body, None).await?;
 
         let name = self.name.as_ref().map_or("", |name| &*name.0);
-        let file = files.store_once(self.from, name, received.spool).await?;
+        let file = files.store_received(self.from, name, received).await?;
         let id = file.id.to_string();
         Ok(stored_file(&files, file, &context).with("id", id))
     }

@@ -26,15 +26,12 @@ const SIGNED_DIGITS: usize = 24;
 const MAX_FILES: usize = 64;
 
 /// The hash of a key that belongs to one user.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct OwnKey([u32; 2]);
 
 impl OwnKey {
     fn of(key: &str) -> Self {
-        Self::of_hash(Sha256::digest(key).into())
-    }
-
-    pub fn of_hash(hash: [u8; 32]) -> Self {
+        let hash = Sha256::digest(key);
         Self([0, 4].map(|start| u32::from_be_bytes(std::array::from_fn(|i| hash[start + i]))))
     }
 }

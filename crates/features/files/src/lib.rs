@@ -12,7 +12,7 @@
 //! | `uploads`, `access`, `policy` | uploads in parts, and who may make them |
 //! | `routes`, `download`, `content`, `media` | HTTP for clients |
 //! | `vendor`, `keys`, `blocks`, `form`, `anonymous` | uploads of RongCloud's script and the server API |
-//! | `picture`, `repeats` | thumbnails for the messages of back ends; their repeated uploads |
+//! | `picture` | thumbnails for the messages of back ends |
 //! | `peers`, `reader` | files on other nodes; reads that check their bytes |
 //! | `copies`, `tasks`, `status` | the driver of [`hongyan_core::files`], which decides about copies and their repair |
 //! | `messages`, `uses`, `hiding` | files that end with their messages, and those that reports keep |
@@ -52,7 +52,6 @@ mod policy;
 mod reader;
 mod record;
 mod removal;
-mod repeats;
 mod routes;
 mod scrub;
 mod shares;

@@ -65,7 +65,6 @@ pub(super) struct Stored {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub kept: bool,
     /// The hash of the name that a page has chosen for the file, by which its owner finds it (see `keys`).
-    /// For a plain call, the hash of the name and the bytes (see `repeats`).
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub key: Option<OwnKey>,
     /// Whether the nodes record every message that links to the file.

@@ -3,7 +3,6 @@
 //! Further work waits in that user's own queue, so it does not delay others at the disk, the store or the
 //! links.
 
-use super::keys::OwnKey;
 use hongyan_core::model::UserKey;
 use hongyan_http_server::connections::network;
 use hongyan_support::permits::Permits;
@@ -38,8 +37,6 @@ pub(super) struct Shares {
     pub announcements: Permits<UserKey, 1>,
     /// Uploads to disk that are checked and completed.
     pub completions: Permits<UserKey, 4>,
-    /// Uploads of a back end with the same name and bytes.
-    pub repeats: Permits<(UserKey, OwnKey), 1>,
     /// Calls and transfers to other nodes.
     pub peers: Permits<Payer, 8>,
     /// Requests to the bucket.

@@ -41,7 +41,7 @@ pub(super) const REPLICATION_POLL: Duration = Duration::from_millis(REPLICATION.
 pub(super) enum Entrance {
     /// By an import, or an upload without a key.
     Plain,
-    /// Through RongCloud's upload script or a plain call, under a key.
+    /// Through RongCloud's upload script, under a key.
     WithKey(OwnKey),
 }
 
