@@ -120,7 +120,8 @@ call! {
         id: UserKey = "id",
         /// The role of each user: `read`, `write` or `moderate`. `null` removes the user. Other members stay.
         members: Option<ById<Change<Role>, MEMBERS>> = "members",
-        /// The users whose mutes in this conversation end. They need not be members.
+        /// The users whose mutes in this conversation end. They need not be members. A mute in all groups, by
+        /// `group/user/gag/add` without `groupId`, stays, and `muted` does not list it.
         unmute: Option<Users<MEMBERS>> = "unmute",
         /// What it is about, in one line.
         title: Change<Text<128>> = "title",
