@@ -7,6 +7,9 @@ import { PlainApi } from './plain-api.js';
 import { signToken } from './token.js';
 import { verifyWebhook } from './webhook.js';
 
+/** 24 days. Timers overflow at 24.8. */
+const MAX_TIMEOUT_MS = 24 * 86_400_000;
+
 /**
  * @typedef {object} BackendOptions
  * @property {string} [url] The address of a node. Default: the variable `HY_URL`, or `http://127.0.0.1:8080`.
@@ -45,9 +48,18 @@ export class Backend {
     if (!key) throw new TypeError("The app's key is missing. Pass it, or set HY_KEY.");
     if (!secret) throw new TypeError("The app's secret is missing. Pass it, or set HY_SECRET.");
     if (!/^https?:\/\/[^/]/.test(url)) throw new TypeError('The url must begin with http:// or https://.');
-    if (!(timeout > 0)) throw new TypeError('The timeout must be more than 0.');
+    if (!(timeout > 0 && timeout <= MAX_TIMEOUT_MS)) {
+      throw new TypeError('The timeout must be more than 0, and at most 24 days.');
+    }
 
-    this.#app = { url: url.replace(/\/+$/, ''), key, secret, timeout, clockOffset: 0, earliestIat: new Map() };
+    this.#app = {
+      url: url.replace(/\/+$/, ''),
+      key,
+      secret,
+      timeout: Math.ceil(timeout),
+      clockOffset: 0,
+      earliestIat: new Map(),
+    };
     this.#api = new PlainApi(this.#app);
 
     /** @readonly */

@@ -5,7 +5,9 @@ import { NO_ANSWER, fileRequest, jsonRequest, notFromNode, post } from './reques
 import { rememberRevocation } from './token.js';
 
 const SUCCESS = 200;
-const TEMPORARY_CODES = [NO_ANSWER, 429, 503];
+/** The node has refused the call for now. */
+const BUSY_CODES = [429, 503];
+const TEMPORARY_CODES = [NO_ANSWER, ...BUSY_CODES];
 /** The shortest pause before each repeat. A random part of up to half as much spreads the repeats of many callers. */
 const PAUSES_MS = [500, 1000];
 /** Without these fields, a call applies to all users. */
@@ -41,7 +43,7 @@ export class PlainApi {
   async send(path, fields, { isRepeatable = true } = {}) {
     checkRestrictions(fields);
     const request = jsonRequest(path, `/api/${path}`, JSON.stringify(fields, keepMeaning));
-    return isRepeatable ? this.#attemptWithRepeats(request) : this.#attempt(request);
+    return isRepeatable ? this.#attemptWithRepeats(request, TEMPORARY_CODES) : this.#attempt(request);
   }
 
   /**
@@ -58,16 +60,17 @@ export class PlainApi {
   /** @param {string} path @param {object} fields @param {Uint8Array} bytes @returns {Promise<any>} */
   async upload(path, fields, bytes) {
     if (!(bytes instanceof Uint8Array)) throw new TypeError(`${path} needs the bytes of a file.`);
-    return this.#attemptWithRepeats(fileRequest(path, `/api/${path}`, fields, bytes));
+    // An upload without an answer may have stored the file.
+    return this.#attemptWithRepeats(fileRequest(path, `/api/${path}`, fields, bytes), BUSY_CODES);
   }
 
-  /** @param {import('./request.js').Request} request */
-  async #attemptWithRepeats(request) {
+  /** @param {import('./request.js').Request} request @param {number[]} codes of the failures to repeat */
+  async #attemptWithRepeats(request, codes) {
     for (const pause of PAUSES_MS) {
       try {
         return await this.#attempt(request);
       } catch (error) {
-        if (!(error instanceof CallError && TEMPORARY_CODES.includes(error.code))) throw error;
+        if (!(error instanceof CallError && codes.includes(error.code))) throw error;
       }
       await new Promise((resolve) => setTimeout(resolve, pause * (1 + Math.random() / 2)));
     }

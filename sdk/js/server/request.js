@@ -72,7 +72,7 @@ async function postOnce(app, request) {
   const { path, route, query, type, body } = request;
   const now = Date.now();
   const time = now + app.clockOffset;
-  const until = time + Math.min(Math.floor(app.timeout), MAX_PROOF_LIFETIME_MS);
+  const until = time + Math.min(app.timeout, MAX_PROOF_LIFETIME_MS);
   const proof = prove(app, request, { time, until }, randomUUID());
 
   try {

@@ -35,6 +35,9 @@ const MIN_SECRET_BYTES = 32;
 
 const encode = (/** @type {object} */ value) => Buffer.from(JSON.stringify(value)).toString('base64url');
 
+/** The node's time in whole seconds, as far as a call has shown it. @param {import('./backend.js').App} app */
+const nodeSeconds = (app) => Math.floor((Date.now() + app.clockOffset) / 1000);
+
 /** @param {unknown} id */
 function idText(id) {
   if (Number.isSafeInteger(id) || (typeof id === 'string' && id !== '')) return String(id);
@@ -53,8 +56,9 @@ function scopeClaim(scope) {
  * @param {string | number} userId
  * @param {number} tokensFrom in milliseconds
  */
-export function rememberRevocation({ earliestIat }, userId, tokensFrom) {
-  const now = Math.floor(Date.now() / 1000);
+export function rememberRevocation(app, userId, tokensFrom) {
+  const { earliestIat } = app;
+  const now = nodeSeconds(app);
   for (const [id, iat] of earliestIat) if (iat <= now) earliestIat.delete(id);
   earliestIat.set(String(userId), Math.max(tokensFrom / 1000, earliestIat.get(String(userId)) ?? 0));
 }
@@ -64,7 +68,8 @@ export function rememberRevocation({ earliestIat }, userId, tokensFrom) {
  * @param {string | number} userId
  * @param {TokenOptions} options
  */
-export function signToken({ key, secret, earliestIat }, userId, options) {
+export function signToken(app, userId, options) {
+  const { key, secret, earliestIat } = app;
   if (typeof options !== 'object') throw new TypeError('The options of a token must be an object, such as { name }.');
   const { name, picture, scope, expiresIn = 3600, pushExpiresIn, ...others } = options;
 
@@ -84,7 +89,7 @@ export function signToken({ key, secret, earliestIat }, userId, options) {
   }
 
   const sub = idText(userId);
-  const iat = Math.max(Math.floor(Date.now() / 1000), earliestIat.get(sub) ?? 0);
+  const iat = Math.max(nodeSeconds(app), earliestIat.get(sub) ?? 0);
   const now = Math.floor(iat);
   const claims = {
     iss: key,

@@ -17,6 +17,8 @@ use SensitiveParameter;
  */
 final class Backend
 {
+    private const MAX_TIMEOUT_SECONDS = 24 * 86_400;
+
     /** The address of the node, without a slash at its end. */
     public readonly string $url;
 
@@ -54,8 +56,8 @@ final class Backend
         if (!preg_match('#^https?://[^/]#', $url)) {
             throw new InvalidArgumentException('The url must begin with http:// or https://.');
         }
-        if ($timeout <= 0) {
-            throw new InvalidArgumentException('The timeout must be more than 0.');
+        if (!($timeout > 0 && $timeout <= self::MAX_TIMEOUT_SECONDS)) {
+            throw new InvalidArgumentException('The timeout must be more than 0, and at most 24 days.');
         }
 
         $this->url = rtrim($url, '/');

@@ -12,7 +12,9 @@ namespace Hongyan;
 final class PlainApi
 {
     private const SUCCESS = 200;
-    private const TEMPORARY_CODES = [Request::NO_ANSWER, 429, 503];
+    /** The node has refused the call for now. */
+    private const BUSY_CODES = [429, 503];
+    private const TEMPORARY_CODES = [Request::NO_ANSWER, ...self::BUSY_CODES];
     /** The shortest pause before each repeat. A random part of up to half as much spreads the repeats of callers. */
     private const PAUSES_MICROSECONDS = [500_000, 1_000_000];
 
@@ -29,7 +31,7 @@ final class PlainApi
     {
         $given = array_filter($fields, fn (mixed $value): bool => $value !== Omitted::Value);
         $request = Request::json($path, "/api/$path", $given);
-        return $isRepeatable ? $this->attemptWithRepeats($request) : $this->attempt($request);
+        return $isRepeatable ? $this->attemptWithRepeats($request, self::TEMPORARY_CODES) : $this->attempt($request);
     }
 
     /** Makes a call that revokes the tokens of a user, and keeps the next token from being refused too. */
@@ -41,17 +43,21 @@ final class PlainApi
     /** @param array<string, mixed> $fields */
     public function upload(string $path, array $fields, string $bytes): mixed
     {
-        return $this->attemptWithRepeats(Request::file($path, "/api/$path", $fields, $bytes));
+        // An upload without an answer may have stored the file.
+        return $this->attemptWithRepeats(Request::file($path, "/api/$path", $fields, $bytes), self::BUSY_CODES);
     }
 
-    /** @return array<string, mixed> */
-    private function attemptWithRepeats(Request $request): array
+    /**
+     * @param list<int> $codes Of the failures to repeat.
+     * @return array<string, mixed>
+     */
+    private function attemptWithRepeats(Request $request, array $codes): array
     {
         foreach (self::PAUSES_MICROSECONDS as $pause) {
             try {
                 return $this->attempt($request);
             } catch (CallError $error) {
-                if (!in_array($error->getCode(), self::TEMPORARY_CODES, true)) {
+                if (!in_array($error->getCode(), $codes, true)) {
                     throw $error;
                 }
             }

@@ -22,7 +22,8 @@ final class Token
      */
     public static function rememberRevocation(App $app, string|int $userId, int $tokensFrom): void
     {
-        $app->earliestIat = array_filter($app->earliestIat, fn (int|float $iat): bool => $iat > time());
+        $now = self::nodeSeconds($app);
+        $app->earliestIat = array_filter($app->earliestIat, fn (int|float $iat): bool => $iat > $now);
         $app->earliestIat[$userId] = max($tokensFrom / 1000, $app->earliestIat[$userId] ?? 0);
     }
 
@@ -52,7 +53,7 @@ final class Token
             );
         }
 
-        $iat = max(time(), $app->earliestIat[$userId] ?? 0);
+        $iat = max(self::nodeSeconds($app), $app->earliestIat[$userId] ?? 0);
         $now = (int) $iat;
         $claims = [
             'iss' => $app->key,
@@ -89,6 +90,12 @@ final class Token
             $scope['private'] = array_map(self::idText(...), array_values($scope['private']));
         }
         return (object) $scope;
+    }
+
+    /** The node's time in whole seconds, as far as a call has shown it. */
+    private static function nodeSeconds(App $app): int
+    {
+        return (int) (microtime(true) + $app->clockOffset / 1000);
     }
 
     private static function idText(mixed $id): string

@@ -12,6 +12,8 @@ from ._webhook import Headers, verify_webhook
 from .events import WebhookEvent
 from .types import Usage
 
+MAX_TIMEOUT_SECONDS = 24 * 86_400
+
 
 class Backend:
     """Acts for one app: makes tokens, calls the server API and verifies webhooks. Threads can share it.
@@ -39,8 +41,8 @@ class Backend:
             raise ValueError("The app's secret is missing. Pass it, or set HY_SECRET.")
         if not re.match("https?://[^/]", url):
             raise ValueError("The url must begin with http:// or https://.")
-        if timeout <= 0:
-            raise ValueError("The timeout must be more than 0.")
+        if not 0 < timeout <= MAX_TIMEOUT_SECONDS:
+            raise ValueError("The timeout must be more than 0, and at most 24 days.")
 
         self._app = App(url.rstrip("/"), key, secret, timeout)
         self._api = PlainApi(self._app)

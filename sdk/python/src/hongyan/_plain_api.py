@@ -12,7 +12,9 @@ from ._request import NO_ANSWER, Request, file_request, json_request, not_from_n
 from ._token import remember_revocation
 
 SUCCESS = 200
-TEMPORARY_CODES = (NO_ANSWER, 429, 503)
+# The node has refused the call for now.
+BUSY_CODES = (429, 503)
+TEMPORARY_CODES = (NO_ANSWER, *BUSY_CODES)
 # The shortest pause before each repeat. A random part of up to half as much spreads the repeats of many callers.
 PAUSES_SECONDS = (0.5, 1.0)
 
@@ -34,7 +36,7 @@ class PlainApi:
         """Returns the answer. The calling method declares its type."""
         given = {name: value for name, value in fields.items() if value is not OMITTED}
         request = json_request(path, f"/api/{path}", given)
-        return self._attempt_with_repeats(request) if is_repeatable else self._attempt(request)
+        return self._attempt_with_repeats(request, TEMPORARY_CODES) if is_repeatable else self._attempt(request)
 
     def revoke(self, path: str, user_id: str | int) -> None:
         """Makes a call that revokes the tokens of a user, and keeps the next token from being refused too."""
@@ -43,14 +45,15 @@ class PlainApi:
     def upload(self, path: str, fields: Mapping[str, object], data: bytes) -> Any:
         if not isinstance(data, bytes):
             raise TypeError(f"{path} needs the bytes of a file.")
-        return self._attempt_with_repeats(file_request(path, f"/api/{path}", fields, data))
+        # An upload without an answer may have stored the file.
+        return self._attempt_with_repeats(file_request(path, f"/api/{path}", fields, data), BUSY_CODES)
 
-    def _attempt_with_repeats(self, request: Request) -> dict[str, Any]:
+    def _attempt_with_repeats(self, request: Request, codes: tuple[int, ...]) -> dict[str, Any]:
         for pause in PAUSES_SECONDS:
             try:
                 return self._attempt(request)
             except CallError as error:
-                if error.code not in TEMPORARY_CODES:
+                if error.code not in codes:
                     raise
             time.sleep(pause * random.uniform(1, 1.5))
         return self._attempt(request)

@@ -34,7 +34,7 @@ def remember_revocation(app: App, user_id: str | int, tokens_from: int) -> None:
 
     Forgets the times that have passed.
     """
-    now = int(time.time())
+    now = node_seconds(app)
     for other, iat in app.earliest_iat.copy().items():
         if iat <= now:
             app.earliest_iat.pop(other, None)
@@ -59,7 +59,7 @@ def sign_token(
     if len(app.secret.encode()) < MIN_SECRET_BYTES:
         raise ValueError(f"To sign tokens, the app's secret needs {MIN_SECRET_BYTES} characters or more.")
 
-    iat = max(int(time.time()), app.earliest_iat.get(id_text(user_id), 0))
+    iat = max(node_seconds(app), app.earliest_iat.get(id_text(user_id), 0))
     now = int(iat)
     claims = {
         "iss": app.key,
@@ -77,6 +77,11 @@ def sign_token(
 
     signed = encode({"alg": "HS256", "typ": "JWT"}) + "." + encode(given)
     return signed + "." + base64url(hmac.digest(app.secret.encode(), signed.encode(), "sha256"))
+
+
+def node_seconds(app: App) -> int:
+    """The node's time in whole seconds, as far as a call has shown it."""
+    return int(time.time() + app.clock_offset / 1000)
 
 
 def is_whole_number(value: object) -> bool:

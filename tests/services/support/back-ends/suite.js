@@ -172,6 +172,8 @@ function testRealNode(name, driver, options, site) {
       const run = (input) => driver.value({ app: credentials, now, ...input });
       assert.equal((await run({ job: 'method', method: 'users.put', id: 'ann' })).id, 'ann');
       assert.equal((await run({ job: 'call', path: 'user/info', fields: { userId: 'ann' } })).code, 200);
+      const token = await run({ job: 'tokenAfter', method: 'users.signOut', id: 'ann' });
+      assert.equal(await app.admission(token), 'welcome', `${seconds} s`);
     }
   }
 
@@ -186,7 +188,7 @@ function testRealNode(name, driver, options, site) {
     }
   }
 
-  site.test(`${name}: calls work if the clock of the back end is wrong`, {}, wrongClock, options);
+  site.test(`${name}: calls and later tokens work if the clock of the back end is wrong`, {}, wrongClock, options);
   site.test(`${name}: after signOut and erase, a new token works, and no earlier one`, {}, revocations, options);
   site.test(`${name}: a real node takes its tokens and calls, and sends it webhooks`, settings, story, options);
 }

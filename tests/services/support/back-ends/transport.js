@@ -33,11 +33,12 @@ const CALL_FAILURES = [
   [json(401, { code: 1004, errorMessage: 'wrong.' }), 1004, null, /^wrong\.$/],
 ];
 
-const TEMPORARY_FAILURES = [
-  ...NOT_FROM_A_NODE,
+const BUSY = [
   [refusal(429, 'rate_limited'), 429, 'rate_limited', /^why$/],
   [refusal(503, 'unavailable'), 503, 'unavailable', /^why$/],
 ];
+
+const TEMPORARY_FAILURES = [...NOT_FROM_A_NODE, ...BUSY];
 
 const FINAL_FAILURES = [
   [refusal(400, 'invalid'), 400, 'invalid', /^why$/],
@@ -125,6 +126,19 @@ function testFailures(name, driver, options) {
     assert.ok(pauses[1] >= 1 && pauses[1] <= 1.5, `the second pause is ${pauses[1]} s`);
     assert.equal(new Set(node.requests.map((request) => checkProof(request, '/api/messages/send'))).size, 3);
     assert.equal(new Set(node.requests.map(({ body }) => String(body))).size, 1);
+  });
+
+  test(`${name}: an upload is repeated only if a node has refused it for now`, options, async (t) => {
+    const upload = { job: 'method', method: 'files.upload', file: '00', fields: { from: 'ann', name: 'a.bin' } };
+    await checkFailures(t, upload, 'files/upload', BUSY, 3);
+    await checkFailures(t, upload, 'files/upload', [...NOT_FROM_A_NODE, ...FINAL_FAILURES], 1);
+  });
+
+  test(`${name}: a timeout can have a fraction of a millisecond, or last 24 days`, options, async (t) => {
+    const node = await FakeNode.start(t, json(200, ANSWER));
+    for (const timeout of [600.0005, 24 * 86_400]) {
+      assert.deepEqual(await driver.value({ ...METHOD, app: { url: node.url, timeout } }), ANSWER);
+    }
   });
 
   test(`${name}: a proof ends with the timeout, and is made once more by the node's clock`, options, async (t) => {
