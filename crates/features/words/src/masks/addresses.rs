@@ -3,14 +3,14 @@
 //!
 //! The number of labels in a domain is bounded, so that no search reads far beyond its match.
 
-use super::compiled;
-use regex::Regex;
+use super::{compiled, extensions};
+use regex::{Match, Regex};
 use std::{ops::Range, sync::LazyLock};
 
 const LABEL: &str = "[a-z0-9À-ÖØ-öø-ž][a-z0-9À-ÖØ-öø-ž-]*";
 const MAILBOX: &str = "[a-z0-9À-ÖØ-öø-ž][a-z0-9À-ÖØ-öø-ž._%+-]*";
-/// The end of a word. Chinese can follow without a space.
-const END: &str = r"(?-u:\b)";
+/// The end of a word. Chinese can follow without a space, and [`extent`] leaves out the underscore.
+const END: &str = r"(?:(?-u:\b)|_)";
 
 const SPELLED_DOT: &str =
     r"(?: ?[(\[{<【] ?(?:dot|punkt|点|\.) ?[)\]}>】] ?| (?:dot|punkt|\.) | ?[点點。] ?)";
@@ -33,10 +33,11 @@ const PROVIDERS: &str = "(?:gmail|googlemail|hotmail|outlook|yahoo|icloud|proton
 const SCHEMES: [&str; 3] = ["https://", "http://", "ftp://"];
 /// `the dot com bubble` names no site.
 const ARTICLES: [&str; 5] = ["the ", "a ", "der ", "den ", "ein "];
-/// Names of software that look like domains.
-const SOFTWARE: [&str; 4] = ["asp.net", "ado.net", "vb.net", "socket.io"];
-/// The ends of domains that are no names in code.
-const NO_CODE: [&str; 8] = ["com", "org", "edu", ".de", ".ch", ".cn", ".uk", ".co"];
+/// Names of software and in code that look like domains.
+const CODE: &str = "asp.net ado.net vb.net socket.io java.io java.net system.io system.net console.info log.info \
+                    logger.info logging.info";
+/// How calls in code continue, and prose does not.
+const CALLS: [&str; 3] = ["()", "('", "(\""];
 
 static EMAIL: LazyLock<Regex> = LazyLock::new(|| compiled(&email_pattern()));
 static LINK_START: LazyLock<Regex> = LazyLock::new(|| compiled(&link_pattern()));
@@ -61,54 +62,60 @@ pub(super) fn link_pattern() -> String {
     let starts = [
         // A host in another script belongs to the link, unlike the Chinese after a path.
         format!(r"(?:{})(?:[^\s!-~]+|[!-~])", SCHEMES.join("|")),
-        format!(r"{END}www\.(?:[^\s!-~]+|{LABEL})\.{LABEL}"),
+        format!(r"(?-u:\b)www\.(?:[^\s!-~]+|{LABEL})\.{LABEL}"),
         format!(r"{LABEL}(?:(?:\.|{SPELLED_DOT}){LABEL}){{0,3}}{SPELLED_DOT}{COMMON}{END}"),
         format!(r"{labels}{DISTINCT}{END}"),
         format!(r"{labels}(?:{AMBIGUOUS}|{WORDS})/[a-z0-9@+]"),
+        // With a path, any ending counts. The letters before it rule out `3.Mai/4.Mai` and `B.Sc/M.Sc`.
+        format!(r"(?:{LABEL}\.){{0,4}}(?:{LABEL})?[a-z]{{2}}\.[a-z]{{2,}}/(?-u:\b)"),
         format!(r"{LABEL}\.{LABEL}\.{AMBIGUOUS}{END}"),
     ];
     starts.join("|")
 }
 
 pub(super) fn emails(folded: &str) -> Vec<Range<usize>> {
-    EMAIL.find_iter(folded).map(|email| email.range()).collect()
+    EMAIL.find_iter(folded).map(extent).collect()
+}
+
+/// Where a match is, without the underscore that has ended it.
+fn extent(found: Match<'_>) -> Range<usize> {
+    found.start()..found.start() + found.as_str().trim_end_matches('_').len()
 }
 
 /// The links, in their order. The domains of `emails` are none, and neither is a mention such as `@ann.de`.
 pub(super) fn links(folded: &str, emails: &[Range<usize>]) -> Vec<Range<usize>> {
     let mut links = Vec::new();
     let mut at = 0;
-    while let Some(found) = LINK_START.find_at(folded, at) {
-        let head = found.as_str();
+    while let Some(found) = LINK_START.find_at(folded, at).map(extent) {
+        let head = &folded[found.clone()];
         let has_scheme = SCHEMES.iter().any(|scheme| head.starts_with(scheme));
         let is_clickable = has_scheme || head.starts_with("www.");
         let is_prose = ARTICLES.iter().any(|article| head.starts_with(article));
-        let is_name = folded[..found.start()].ends_with('@') || super::overlaps(emails, &found.range());
+        let is_name = folded[..found.start].ends_with('@') || super::overlaps(emails, &found);
 
-        at = found.end();
+        at = found.end;
         let rest = &folded[at..];
         if is_clickable || !(is_prose || is_name || is_code(head, rest)) {
             if is_clickable || head.contains('/') || rest.starts_with(['/', '?', ':', '.']) {
                 at += tail_length(rest);
             }
-            links.push(found.start()..at);
+            links.push(found.start..at);
         }
     }
     links
 }
 
-/// Whether a domain without a scheme is a name in code, such as `log.info(…)`, `java.io.File` or `System.Net;`.
-/// `rest` is the text after it.
+/// Whether a domain without a scheme is code, such as `java.io.File`, `df.info()` or `Node.js/Deno`. `rest` is the
+/// text after it.
 fn is_code(domain: &str, rest: &str) -> bool {
-    let has_path = domain.contains('/') || rest.starts_with('/');
-    if has_path || NO_CODE.iter().any(|end| domain.ends_with(end)) {
-        return false;
+    if let Some((host, _)) = domain.split_once('/') {
+        return extensions::split(host).is_some();
     }
 
-    // Two more letters are a country, as in `example.net.au`.
-    let is_member = matches!(rest.as_bytes(), [b'.', b'a'..=b'z', b'a'..=b'z', b'a'..=b'z', ..]);
-    let ends_statement = matches!(rest.as_bytes(), [b';'] | [b';', b'\r' | b'\n', ..]);
-    rest.starts_with('(') || is_member || ends_statement || SOFTWARE.contains(&domain)
+    let is_named =
+        |name| domain.strip_suffix(name).is_some_and(|front| front.is_empty() || front.ends_with('.'));
+    (CODE.split(' ').any(is_named) && !rest.starts_with('/'))
+        || CALLS.iter().any(|call| rest.starts_with(call))
 }
 
 /// How much of a text continues a link. A bracket that the link has not opened ends it, and punctuation at

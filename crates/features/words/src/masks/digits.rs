@@ -84,7 +84,7 @@ fn gap(between: &str) -> Gap {
     let is_break = |c: char| c.is_alphanumeric() || "\":+=×÷%$€£¥°".contains(c);
     if marks.clone().count() > MAX_GAP_CHARACTERS || marks.clone().any(is_break) {
         Gap::Break
-    } else if marks.clone().all(|c| "-./()[]_·".contains(c)) {
+    } else if marks.clone().all(|c| "-./()[]·".contains(c)) {
         Gap::Usual
     } else {
         Gap::Unusual

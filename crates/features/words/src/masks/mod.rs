@@ -5,6 +5,7 @@
 
 mod addresses;
 mod digits;
+mod extensions;
 mod folded;
 mod own_files;
 mod phones;
@@ -28,7 +29,6 @@ const MAX_MARKDOWN_DEPTH: usize = 3;
 const MARKS: &str = r"*_~`[\&<";
 /// Draws the characters after it from right to left, so that a reversed number reads as the true one.
 const OVERRIDE: char = '\u{202e}';
-const MAX_EXTENSION_BYTES: usize = 5;
 
 /// Matches every folded text in which a built-in mask finds something.
 static HINT: LazyLock<Regex> = LazyLock::new(|| compiled(&hint_pattern()));
@@ -100,7 +100,7 @@ impl Masker {
     }
 
     fn hide_before_extension(&self, masks: &[Mask], name: &str, found: &mut Found) -> Option<String> {
-        let (stem, extension) = split_extension(name);
+        let (stem, extension) = extensions::split(name).unwrap_or((name, ""));
         Some(self.hide(masks, stem, found)? + extension)
     }
 
@@ -181,18 +181,6 @@ impl Masker {
         });
         Some(findings)
     }
-}
-
-/// Splits a file's name before the dot of its extension. The end of `ann@example.org` is no extension.
-fn split_extension(name: &str) -> (&str, &str) {
-    let Some((stem, end)) = name.rsplit_once('.') else { return (name, "") };
-    let is_extension = end.len() <= MAX_EXTENSION_BYTES
-        && end.bytes().all(|byte| byte.is_ascii_alphanumeric())
-        && end.bytes().any(|byte| byte.is_ascii_alphabetic());
-    let is_host = |host: &str| host.starts_with(char::is_alphabetic) && !host.contains('.');
-    let is_domain = ["com", "net", "de", "cn", "uk"].iter().any(|domain| domain.eq_ignore_ascii_case(end))
-        || stem.rsplit_once('@').is_some_and(|(_, host)| is_host(host));
-    if is_extension && !is_domain { name.split_at(stem.len()) } else { (name, "") }
 }
 
 /// `None` if there are too many.

@@ -20,6 +20,8 @@ use std::{
 const DIGITS: RangeInclusive<usize> = 7..=16;
 /// A cue is within this many bytes before its number.
 const CUE_BYTES: usize = 32;
+/// Hebrew, Arabic and the scripts between them.
+const RIGHT_TO_LEFT: RangeInclusive<char> = '\u{590}'..='\u{8ff}';
 
 static OTHER_NUMBER: LazyLock<Regex> = LazyLock::new(|| {
     let day = "(?:0?[1-9]|[12][0-9]|3[01])";
@@ -30,6 +32,8 @@ static OTHER_NUMBER: LazyLock<Regex> = LazyLock::new(|| {
         format!(r"{day}\.{day}\.(?:{year}|[0-9]{{2}})|{day}/{day}/(?:{year}|[0-9]{{2}})|{day}-{day}-{year}"),
         format!(r"{time} ?- ?{time}|[0-9]{{1,2}}(?::[0-5][0-9]){{1,2}}"),
         format!(r"{day}\.{day}|{day}/{year}|{year} ?[/-] ?{year}"),
+        // The timestamps in names of files.
+        format!("{year}[01][0-9][0-3][0-9] ?[0-9]{{6}}"),
         // IBANs, cards and UUIDs.
         "[a-z]{2}[0-9]{2}(?: ?[a-z0-9]{4}){3,7}(?: ?[0-9]{1,3})?".into(),
         "[1-9][0-9]{3}(?: [0-9]{4}){3,6}".into(),
@@ -50,7 +54,7 @@ static PHONE_CUE: LazyLock<Regex> = LazyLock::new(|| {
 
 static OTHER_CUE: LazyLock<Regex> = LazyLock::new(|| {
     compiled(
-        r"(?-u:\b)(?:order|invoice|tracking|booking|ref|reference|serial|account|ticket|id|code|isbn|ean|sku|zip|plz|blz|version|(?:bestell|rechnung|auftrag|konto|artikel)[a-z]*|[a-z]+(?:nummer|nr|code|stand))(?-u:\b)|订单|訂單|单号|编号|編號|学号|工号|卡号|账号|流水|发票|代码|验证码|会议|(?:图片|视频|截图|录音)_",
+        r"(?-u:\b)(?:order|invoice|tracking|booking|ref|reference|serial|account|ticket|id|code|isbn|ean|sku|zip|plz|blz|version|(?:bestell|rechnung|auftrag|konto|artikel)[a-z]*|[a-z]+(?:nummer|nr|code|stand))(?-u:\b)|订单|訂單|单号|编号|編號|学号|工号|卡号|账号|流水|发票|代码|验证码|会议|(?:图片|视频|截图|录音) ",
     )
 });
 
@@ -75,16 +79,27 @@ enum Cue {
     None,
 }
 
+/// In which order the groups of a number are read.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Order {
+    Typed,
+    /// Next to right-to-left letters, `3920012 0171` is drawn as `0171 3920012`.
+    Reversed,
+}
+
 /// The phone numbers, in their order. Within `links`, a number needs a cue.
 pub(super) fn phones(folded: &str, links: &[Range<usize>]) -> Vec<Range<usize>> {
+    // Names of files have underscores for spaces.
+    let folded = &folded.replace('_', " ");
     let others = OTHER_NUMBER.find_iter(folded).map(|other| other.range());
     let text = blank(folded, others.filter(|other| !continues(folded, other)));
     let groups = groups(&text);
+    let has_right_to_left = text.contains(|c| RIGHT_TO_LEFT.contains(&c));
 
     let mut phones = Vec::new();
     let mut rest = &groups[..];
     while !rest.is_empty() {
-        let phone = longest_phone(&text, rest, links);
+        let phone = longest_phone(&text, rest, has_right_to_left, links);
         rest = &rest[phone.as_ref().map_or(1, |phone| phone.groups.len())..];
         phones.extend(phone.map(|phone| phone.range()));
     }
@@ -101,18 +116,28 @@ fn continues(text: &str, range: &Range<usize>) -> bool {
 }
 
 /// The longest phone number that begins with the first of these groups.
-fn longest_phone<'a>(text: &'a str, groups: &'a [Group], links: &[Range<usize>]) -> Option<Candidate<'a>> {
-    let mut digits = String::new();
+fn longest_phone<'a>(
+    text: &'a str,
+    groups: &'a [Group],
+    has_right_to_left: bool,
+    links: &[Range<usize>],
+) -> Option<Candidate<'a>> {
+    let (mut digits, mut reversed) = (String::new(), String::new());
     let mut longest = None;
     for (index, group) in groups.iter().enumerate() {
         digits.push_str(&group.digits);
         if (index > 0 && group.gap == Gap::Break) || digits.len() > *DIGITS.end() {
             break;
         }
+        if has_right_to_left {
+            reversed.insert_str(0, &group.digits);
+        }
         if DIGITS.contains(&digits.len()) {
             let is_continued = groups.get(index + 1).is_some_and(|next| next.gap == Gap::Usual);
             let candidate = Candidate { text, groups: &groups[..=index], is_continued };
-            if candidate.is_phone(&digits, links) {
+            if candidate.is_phone(&digits, Order::Typed, links)
+                || (has_right_to_left && candidate.is_phone(&reversed, Order::Reversed, links))
+            {
                 longest = Some(candidate);
             }
         }
@@ -148,8 +173,8 @@ impl Candidate<'_> {
         before.len()..end
     }
 
-    fn is_phone(&self, digits: &str, links: &[Range<usize>]) -> bool {
-        let Some(shape) = self.shape(digits) else { return false };
+    fn is_phone(&self, digits: &str, order: Order, links: &[Range<usize>]) -> bool {
+        let Some(shape) = self.shape(digits, order) else { return false };
         let is_amount = self.before().ends_with(['$', '€', '£', '¥']) || UNIT.is_match(self.after());
         if is_amount {
             return false;
@@ -170,15 +195,23 @@ impl Candidate<'_> {
     }
 
     /// `None` if it is no phone number after any cue.
-    fn shape(&self, digits: &str) -> Option<Shape> {
-        let has_plus = self.before().strip_suffix('+').is_some_and(|rest| !rest.ends_with(char::is_numeric));
+    fn shape(&self, digits: &str, order: Order) -> Option<Shape> {
+        let has_plus = match order {
+            Order::Typed => {
+                self.before().strip_suffix('+').is_some_and(|rest| !rest.ends_with(char::is_numeric))
+            }
+            Order::Reversed => self.after().starts_with('+'),
+        };
         let is_distinct = (has_plus && digits.len() >= 10) || is_mobile(digits);
         let is_first = self.groups[0].gap != Gap::Usual;
         if !is_distinct && !is_first && self.groups.len() > 4 {
             return None;
         }
 
-        let sizes: Vec<_> = self.groups.iter().map(|group| group.digits.len()).collect();
+        let mut sizes: Vec<_> = self.groups.iter().map(|group| group.digits.len()).collect();
+        if order == Order::Reversed {
+            sizes.reverse();
+        }
         if self.groups[1..].iter().any(|group| group.gap == Gap::Unusual) {
             let is_list = sizes.iter().any(|size| *size < 3) || sizes[1..].iter().all(|size| *size == 3);
             return (is_distinct && !is_list).then_some(Shape::Distinct);
@@ -194,8 +227,10 @@ impl Candidate<'_> {
         // People count, laugh with 2333333333, and cheer with 6666666666.
         let is_repeated = digits.as_bytes()[1..].array_windows().all(|[one, next]| one == next);
         let is_play = is_repeated || (is_spelled && "012345678910".contains(digits));
-        // The first group is an area code, unless the number is in French pairs or in single digits.
-        let is_grouped = sizes[0] >= 3 || sizes.len() <= 3 || sizes == [2; 5] || sizes.len() == digits.len();
+        // An area code is the first group, or ends with a mark, as in `0 30 / 23 12 55 01`.
+        let has_area_code = sizes[0] >= 3 || self.text[self.range()].matches(['/', ')']).count() == 1;
+        // French numbers are in pairs.
+        let is_grouped = has_area_code || sizes.len() <= 3 || sizes == [2; 5] || sizes.len() == digits.len();
         let is_likely = match digits.as_bytes() {
             [b'0', b'0', b'1'..=b'9', ..] => digits.len() >= 12,
             [b'0', b'1'..=b'9', ..] => (9..=13).contains(&digits.len()) && is_grouped,

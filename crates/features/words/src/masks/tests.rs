@@ -84,6 +84,8 @@ fn names_in_code_are_no_links() {
     for text in [
         "console.info(a) and df.info()",
         "e.target.id",
+        "this.logger.info(a)",
+        "Node.js/Deno on 3.Mai/4.Mai",
         "import java.io.File;\nusing System.Net;\nimport java.net.URL;",
         "We use ASP.NET and socket.io",
     ] {
@@ -96,6 +98,33 @@ fn names_in_code_are_no_links() {
 }
 
 #[test]
+fn a_link_counts_without_a_space_after_it_and_with_any_ending_before_a_path() {
+    assert_eq!(shown(ALL, "anna.net(prices), catalog.info(prices)"), "•••(prices), •••(prices)");
+    for link in ["anna.io.Thanks", "anna.info.Danke", "meet.jit.si/DeutschB2", "radhaus.hamburg/preise"] {
+        assert_eq!(shown(ALL, link), HIDDEN, "{link}");
+    }
+}
+
+#[test]
+fn a_mark_ends_an_area_code() {
+    for number in ["0 30 / 23 12 55 01", "(0 30) 23 12 55 01", "0 89 / 99 99 81 23"] {
+        assert_eq!(shown(ALL, number), HIDDEN, "{number}");
+    }
+    assert_eq!(check(ALL, "0 10 20 30 40 50"), Verdict::Pass);
+}
+
+#[test]
+fn groups_are_also_read_backwards_in_a_text_from_right_to_left() {
+    for number in ["3920012 0171", "4567 123 050", "050 123 4567", "٤٥٦٧ ١٢٣ ٠٥٠"] {
+        assert_eq!(shown(ALL, &format!("رقمي {number}")), "رقمي •••", "{number}");
+    }
+    assert_eq!(shown(ALL, "رقمي 4567 123 50 966+"), "رقمي •••+");
+    for text in ["it is 3920012 0171", "السعر 1 250 000"] {
+        assert_eq!(check(ALL, text), Verdict::Pass, "{text}");
+    }
+}
+
+#[test]
 fn the_name_of_a_file_keeps_its_extension_and_its_timestamp() {
     let masks = Masks::from("phone,email:refuse,link");
     let masked = |name: &str| MASKER.hide_in_file_name(masks.all(), name.into());
@@ -104,13 +133,23 @@ fn the_name_of_a_file_keeps_its_extension_and_its_timestamp() {
         "微信图片_2027-01-09_153012_123.jpg",
         "logo@2x.png",
         "main.cc",
-        "a.org",
+        "Call_20270109_153012.m4a",
+        "WhatsApp_Image_2027-01-09_at_15.30.12.jpeg",
     ] {
         assert_eq!(masked(name), name);
     }
-    assert_eq!(masked("cv ann@example.com.pdf"), "cv •••.pdf");
-    assert_eq!(masked("微信图片_13800138000.jpg"), "微信图片_•••.jpg");
-    for name in ["ann@example.org", "example.com", "0171.392.0012"] {
+    for (name, expected) in [
+        ("cv ann@example.com.PDF", "cv •••.PDF"),
+        ("微信图片_13800138000.jpg", "微信图片_•••.jpg"),
+        ("Lebenslauf_ann@example.com_2027.pdf", "•••_2027.pdf"),
+        ("284756193@qq.com_简历.pdf", "•••_简历.pdf"),
+        ("mysite.com_prices.pdf", "•••_prices.pdf"),
+        ("WhatsApp_491713920012.vcf", "WhatsApp_•••.vcf"),
+        ("CV_Tel_23125456.pdf", "CV_Tel_•••.pdf"),
+    ] {
+        assert_eq!(masked(name), expected);
+    }
+    for name in ["ann@example.org", "example.com", "www.mysite.org", "mysite.io", "0171.392.0012"] {
         assert_eq!(masked(name), HIDDEN, "{name}");
     }
 }
