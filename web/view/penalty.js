@@ -2,13 +2,14 @@
  * The words for a mute or a ban, and its end.
  */
 
+import { endTime } from '../format.js';
+
 /** A penalty that ends after this time has no end, ms. */
 const NEVER = Date.UTC(9999);
 
 /** @param {import('./ui.js').Ui} ui @param {'mute' | 'ban'} penalty @param {number} until ms */
-export function penaltyText({ t, texts }, penalty, until) {
-  if (until >= NEVER) return t(`${penalty}.endless`);
+export function penaltyText(ui, penalty, until) {
+  if (until >= NEVER) return ui.t(`${penalty}.endless`);
 
-  const time = new Date(until).toLocaleString(texts.locale, { dateStyle: 'medium', timeStyle: 'short' });
-  return t(`${penalty}.until`, { time });
+  return ui.t(`${penalty}.until`, { time: endTime(until, ui.now(), ui.texts.locale) });
 }
