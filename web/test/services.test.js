@@ -77,7 +77,7 @@ test('members are loaded in pages', async () => {
   await groups.loadMembers(key);
   assert.equal(store.people.group(key).more, true);
   await groups.loadMembers(key, { next: true });
-  assert.deepEqual(store.people.group(key), { name: 'Trip', member: true, total: 3, capped: false, users: ['ann', 'bo', 'cy'], more: false, admin: 'ann', open: false });
+  assert.deepEqual(store.people.group(key), { name: 'Trip', member: true, total: 3, capped: false, users: ['ann', 'bo', 'cy'], more: false, admin: 'ann', open: false, roles: {}, readerCount: 0 });
   assert.equal(store.people.name('cy'), 'CY');
 });
 

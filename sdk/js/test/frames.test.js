@@ -71,7 +71,7 @@ test('a message has the same fields in the server, the manual and the types of t
   const nested = ['text', 'data', 'emoji', 'users', 'video', 'device'];
   assert.deepEqual(without(written, nested), documented);
   const typed = all(/@typedef \{object\} Message .*?@typedef/s.exec(sdk)[0], /@property \{.*?\} \[?(\w+)/g);
-  const addedBySdk = ['target', 'mine', 'time', 'dup', 'dropped'];
+  const addedBySdk = ['target', 'mine', 'time', 'dup', 'dropped', 'masked'];
   assert.deepEqual(without(typed, addedBySdk), documented);
 });
 
@@ -79,6 +79,10 @@ test('the manual has exactly the error codes of the server', () => {
   const policy = read('crates/core/src/rights/policy.rs');
   const withoutCode = all(/fn has_code.*?\n {4}\}/s.exec(policy)[0], /Self::(\w+)/g);
   const rules = [...policy.matchAll(/^ {4}(\w+) = "(\w+)", "/gm)].filter(([, name]) => !withoutCode.includes(name));
-  const codes = [...all(read('crates/core/src/code.rs'), /=> \("(\w+)"/g), ...rules.map((rule) => `policy_${rule[2]}`)];
+  const codes = [
+    ...all(read('crates/core/src/code.rs'), /=> \("(\w+)"/g),
+    ...all(read('crates/core/src/text/mask.rs'), /=> "(contains_\w+)"/g),
+    ...rules.map((rule) => `policy_${rule[2]}`),
+  ];
   assert.deepEqual(firstColumn(/^\| error code/), codes.sort());
 });
