@@ -23,8 +23,8 @@ const COMMON: &str = "(?:com|net|org|edu|de|ch|cn|uk)";
 const DISTINCT: &str = "(?:com|net|org|edu|gov|info|biz|io|co|uk|de|ch|cn|eu|fr|nl|ru|jp|kr|tw|hk|sg|au|nz|ca|br|\
                         mx|tr|vn|dk|se|cz|ua|xyz|vip|cc|tv|gg|ly|dev|shop|icu)";
 /// Those that count only with a path or a subdomain, because a space can be missing after a sentence.
-const AMBIGUOUS: &str =
-    "(?:at|me|it|us|es|be|pl|pt|ai|ee|gl|im|li|app|top|site|online|club|live|blog|pro|tech)";
+const AMBIGUOUS: &str = "(?:at|me|it|us|es|be|pl|pt|ai|ee|gl|im|li|app|top|site|online|club|live|blog|pro|tech|\
+                         bayern|berlin|hamburg|koeln|london|nyc|wien)";
 /// Those that count only with a path, because they also end names in code, such as `event.target.id`.
 const WORDS: &str = "(?:to|so|in|is|no|id|store|link|page)";
 /// Providers of mailboxes, before which even a plain `at` means `@`.
@@ -66,8 +66,8 @@ pub(super) fn link_pattern() -> String {
         format!(r"{LABEL}(?:(?:\.|{SPELLED_DOT}){LABEL}){{0,3}}{SPELLED_DOT}{COMMON}{END}"),
         format!(r"{labels}{DISTINCT}{END}"),
         format!(r"{labels}(?:{AMBIGUOUS}|{WORDS})/[a-z0-9@+]"),
-        // With a path, any ending counts. The letters before it rule out `3.Mai/4.Mai` and `B.Sc/M.Sc`.
-        format!(r"(?:{LABEL}\.){{0,4}}(?:{LABEL})?[a-z]{{2}}\.[a-z]{{2,}}/(?-u:\b)"),
+        // With a subdomain and a path, any ending counts. `inkl.MwSt/Versand` and `z.B.Mo/Di` are prose.
+        format!(r"(?:{LABEL}\.){{1,4}}(?:{LABEL})?[a-z]{{2}}\.[a-z]{{2,}}/(?-u:\b)"),
         format!(r"{LABEL}\.{LABEL}\.{AMBIGUOUS}{END}"),
     ];
     starts.join("|")

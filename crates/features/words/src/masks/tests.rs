@@ -86,6 +86,9 @@ fn names_in_code_are_no_links() {
         "e.target.id",
         "this.logger.info(a)",
         "Node.js/Deno on 3.Mai/4.Mai",
+        "25 Euro inkl.MwSt/Versand, z.B.Mo/Di",
+        "Any colour is ok.Red/blue preferred",
+        "math.pi/2",
         "import java.io.File;\nusing System.Net;\nimport java.net.URL;",
         "We use ASP.NET and socket.io",
     ] {
@@ -98,7 +101,7 @@ fn names_in_code_are_no_links() {
 }
 
 #[test]
-fn a_link_counts_without_a_space_after_it_and_with_any_ending_before_a_path() {
+fn a_link_counts_without_a_space_after_it_and_with_a_rare_ending_before_a_path() {
     assert_eq!(shown(ALL, "anna.net(prices), catalog.info(prices)"), "•••(prices), •••(prices)");
     for link in ["anna.io.Thanks", "anna.info.Danke", "meet.jit.si/DeutschB2", "radhaus.hamburg/preise"] {
         assert_eq!(shown(ALL, link), HIDDEN, "{link}");
