@@ -72,8 +72,8 @@
  * @property {Id} from The sender.
  * @property {string | null} [text] The text, or the caption of a file.
  * @property {string | null} [file] The `id` of an uploaded file.
- * @property {boolean | null} [markdown] Whether chats format the text.
- * @property {boolean | null} [notice] Whether it is a grey line in the middle of the chat.
+ * @property {boolean | null} [markdown] Whether the text is Markdown.
+ * @property {boolean | null} [notice] Whether the text is shown as a grey line in the middle of the chat.
  * @property {string | null} [replyTo] The id of a message.
  * @property {string | null} [type] A message class of your own.
  * @property {object | null} [content] The content for `type`.

@@ -1,7 +1,8 @@
 //! The roles of the members of a group with a [subject](super::Subject).
 //!
-//! A role is a fact. A member without one can write. A dismissal ends all roles. A leave ends the role of a
-//! moderator, but not that of a reader, so nobody gains a right by joining again. An erasure deletes it.
+//! A role is a fact, and a member without one can write. A moderator who leaves loses the role. A reader who
+//! leaves keeps it, so nobody gains a right by joining again. A dismissal deletes all roles of the group, and
+//! an erasure those of the user.
 
 use super::{Member, View, dismissed, member_setting, members};
 use crate::{

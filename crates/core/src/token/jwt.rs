@@ -193,7 +193,7 @@ fn issued(created: Timestamp, signature: &[u8; LENGTH]) -> Timestamp {
     created.minus(LEEWAY + Duration::from_micros(u64::from(micros) + 1))
 }
 
-/// Longest time by which the signature moves a token's time of issue back.
+/// The largest offset that [`issued`] derives from a signature.
 const SPREAD: Duration = Duration::from_micros(1 << 16);
 
 /// How long after a revocation a node can accept a JWT of that user again.

@@ -192,9 +192,11 @@ pub fn below_sub_path<'a>(uri: &'a Uri, base: &BaseUrl) -> Option<&'a str> {
     is_at_boundary.then_some(rest)
 }
 
-/// Whether a path is that of a plain call, such as `/api/users/put`. `/api` is also a common sub-path, which a
-/// proxy may leave. No route of the node begins with one of these nouns, so the two cannot be confused.
-/// The server API refuses to declare a call with another noun.
+/// Whether a path is that of a plain call, such as `/api/users/put`.
+///
+/// A proxy can also serve the node below the sub-path `/api`, and forward that prefix. The next segment tells
+/// the two apart: no other route begins with the noun of a plain call. The server API refuses to declare a
+/// call whose noun is missing here.
 #[must_use]
 pub fn is_plain_call(path: &str) -> bool {
     const NOUNS: [&str; 6] = ["users", "conversations", "messages", "files", "rooms", "usage"];
