@@ -23,10 +23,11 @@ const COMMON: &str = "(?:com|net|org|edu|de|ch|cn|uk)";
 const DISTINCT: &str = "(?:com|net|org|edu|gov|info|biz|io|co|uk|de|ch|cn|eu|fr|nl|ru|jp|kr|tw|hk|sg|au|nz|ca|br|\
                         mx|tr|vn|dk|se|cz|ua|xyz|vip|cc|tv|gg|ly|dev|shop|icu)";
 /// Those that count only with a path or a subdomain, because a space can be missing after a sentence.
-const AMBIGUOUS: &str = "(?:at|me|it|us|es|be|pl|pt|ai|ee|gl|im|li|app|top|site|online|club|live|blog|pro|tech|\
-                         bayern|berlin|hamburg|koeln|london|nyc|wien)";
-/// Those that count only with a path, because they also end names in code, such as `event.target.id`.
-const WORDS: &str = "(?:to|so|in|is|no|id|store|link|page)";
+const AMBIGUOUS: &str =
+    "(?:at|me|it|us|es|be|pl|pt|ai|ee|gl|im|li|app|top|site|online|club|live|blog|pro|tech)";
+/// Those that count only with a path, because they also end code and prose: `event.target.id`, `1.Jan.Wien`.
+const WORDS: &str =
+    "(?:to|so|in|is|no|id|gd|gy|asia|store|studio|link|page|bayern|berlin|hamburg|koeln|london|nyc|wien)";
 /// Providers of mailboxes, before which even a plain `at` means `@`.
 const PROVIDERS: &str = "(?:gmail|googlemail|hotmail|outlook|yahoo|icloud|proton|protonmail|gmx|web|t-online|foxmail|qq|163|126|sina)";
 

@@ -89,6 +89,7 @@ fn names_in_code_are_no_links() {
         "25 Euro inkl.MwSt/Versand, z.B.Mo/Di",
         "Any colour is ok.Red/blue preferred",
         "math.pi/2",
+        "Treffen 12.Okt.Berlin, St.Pauli.Hamburg",
         "import java.io.File;\nusing System.Net;\nimport java.net.URL;",
         "We use ASP.NET and socket.io",
     ] {
@@ -104,6 +105,13 @@ fn names_in_code_are_no_links() {
 fn a_link_counts_without_a_space_after_it_and_with_a_rare_ending_before_a_path() {
     assert_eq!(shown(ALL, "anna.net(prices), catalog.info(prices)"), "•••(prices), •••(prices)");
     for link in ["anna.io.Thanks", "anna.info.Danke", "meet.jit.si/DeutschB2", "radhaus.hamburg/preise"] {
+        assert_eq!(shown(ALL, link), HIDDEN, "{link}");
+    }
+}
+
+#[test]
+fn the_links_of_shorteners_are_masked() {
+    for link in ["rb.gy/abc12", "is.gd/abc", "amzn.asia/d/abc"] {
         assert_eq!(shown(ALL, link), HIDDEN, "{link}");
     }
 }
