@@ -111,8 +111,19 @@ fn a_link_counts_without_a_space_after_it_and_with_a_rare_ending_before_a_path()
 
 #[test]
 fn the_links_of_shorteners_are_masked() {
-    for link in ["rb.gy/abc12", "is.gd/abc", "amzn.asia/d/abc"] {
+    for link in ["rb.gy/abc12", "is.gd/abc", "amzn.asia/d/abc", "we.tl/t-Ab3", "cash.app/$ann"] {
         assert_eq!(shown(ALL, link), HIDDEN, "{link}");
+    }
+}
+
+#[test]
+fn an_austrian_domain_is_a_link_and_the_english_at_is_none() {
+    assert_eq!(shown(ALL, "Schau auf beispiel.at, da ist mehr"), "Schau auf •••, da ist mehr");
+    assert_eq!(shown(ALL, "auf nachhilfe-beispiel.at findest du mich"), "auf ••• findest du mich");
+    for text in
+        ["Fine.At 5 then", "not yet.at the moment I am away", "Sold.At least I hope so", "list.at(-1)"]
+    {
+        assert_eq!(check(ALL, text), Verdict::Pass, "{text}");
     }
 }
 
