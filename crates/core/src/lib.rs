@@ -14,6 +14,7 @@
 //! | [`read`] | history, unread counts, conversation lists, and what a returning device lacks |
 //! | [`contacts`] | profiles, friends, and groups with owners |
 //! | [`calls`] | voice and video calls for two |
+//! | [`interactive`] | cards and their answers, polls, and previews of links |
 //! | [`discussion`] | what members can change in a discussion |
 //! | [`files`] | where the copies of uploaded files go, and when they are repaired and deleted |
 //! | [`follow`] | durable readers of the log, for webhooks and push |
@@ -42,6 +43,7 @@ mod fault;
 pub mod files;
 pub mod follow;
 pub mod hash;
+pub mod interactive;
 pub mod log;
 pub mod model;
 pub mod notification;

@@ -7,7 +7,10 @@
 //! A message can name the previous one in `follows`, and must then not overtake it. The state machine never
 //! sees a message that is refused here, so the next message is made to follow the refused one's predecessor.
 
-use super::strangers;
+use super::{
+    interactive::{self, Writing},
+    strangers,
+};
 use crate::{
     protocol::errors::{ClientError, Code},
     session::{
@@ -67,12 +70,13 @@ fn message_of(input: &Input) -> Option<&Outgoing> {
     }
 }
 
-/// Whether a message has to pass [`apply_rules`].
+/// Whether a message has to pass [`interactive::check`] and [`apply_rules`].
 fn needs_store(session: &Session, message: &Outgoing) -> bool {
     message.kind == Kind::Private && strangers::needs_new_chat_check(session, &message.to)
         || strangers::needs_mention_check(session, message.kind, &message.content)
         || strangers::needs_directed_check(session, message)
         || quotes::is_reply(&message.content)
+        || interactive::needs_check(&message.content)
         || needs_registration(session, message)
 }
 
@@ -183,6 +187,7 @@ async fn check_request(
         Request::Send(message) | Request::Dial(message) => {
             // The semaphore is never closed.
             let _permit = held.checks.acquire().await;
+            interactive::check(session, r, Writing::Send, message).await?;
             apply_rules(session, message).await?;
             if session.edge.features.webhooks.checks_messages(session.client.user.app()) {
                 let asked = if message.marks.call.is_some() {
@@ -197,6 +202,7 @@ async fn check_request(
         }
         Request::Piece(piece) => {
             if let Some(message) = &mut piece.message {
+                interactive::check(session, r, Writing::Stream, message).await?;
                 apply_rules(session, message).await?;
             }
         }

@@ -13,6 +13,7 @@ mod conversations;
 mod cost;
 mod fields;
 mod groups;
+mod interactive;
 mod messages;
 mod moderation;
 mod push;

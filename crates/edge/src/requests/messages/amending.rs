@@ -8,7 +8,13 @@ use crate::{
         Response,
         errors::{ClientError, Code},
     },
-    requests::{checks, strangers, tasks::submit, texts},
+    requests::{
+        checks,
+        interactive::{self, Writing},
+        strangers,
+        tasks::submit,
+        texts,
+    },
     session::{Session, registration::Occasion},
 };
 use hongyan_core::{
@@ -88,6 +94,7 @@ async fn filter_edit(session: &Session, r: u64, edited: &mut Outgoing) -> Result
     strangers::check_mentions(session, edited.kind, &edited.to, &edited.content).await?;
     checks::drop_recalled_quote(session, edited).await?;
     texts::content(session, r, &edited.class, &mut edited.content)?;
+    interactive::check(session, r, Writing::Edit, edited).await?;
 
     let webhooks = &session.edge.features.webhooks;
     let filtered = edited.content.clone();
@@ -134,6 +141,7 @@ pub(crate) async fn filtered_piece(
     mut piece: Box<NewPiece>,
 ) -> Result<Option<Response>, ClientError> {
     if let Some(message) = &mut piece.message {
+        interactive::check(&session, r, Writing::Stream, message).await?;
         checks::apply_rules(&session, message).await?;
     }
 

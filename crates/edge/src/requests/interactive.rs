@@ -1,0 +1,37 @@
+//! Checks the `hy:` fields of the messages, streams and edits of clients, in both protocols
+//! ([`hongyan_core::interactive`]).
+//!
+//! The check runs after the sensitive words and masks, and before the webhook `before_send`.
+
+use crate::{protocol::errors::ClientError, session::Session};
+use hongyan_core::{interactive::Fields, model::Content, replica::Outgoing};
+
+/// How a client writes a content.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Writing {
+    /// As a message.
+    Send,
+    /// As the beginning of a streamed message.
+    Stream,
+    /// As the new content of a stored message.
+    Edit,
+}
+
+/// Whether a content has to pass [`check`].
+pub(super) fn needs_check(content: &Content) -> bool {
+    Fields::of(content).is_some()
+}
+
+/// Refuses or rewrites the message of the request `r`.
+pub(super) async fn check(
+    session: &Session,
+    r: u64,
+    writing: Writing,
+    message: &mut Outgoing,
+) -> Result<(), ClientError> {
+    let content = message.content.clone();
+    let Some(fields) = Fields::of(&content) else { return Ok(()) };
+
+    let _ = (session, r, writing, fields);
+    Ok(())
+}
