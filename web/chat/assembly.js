@@ -204,9 +204,10 @@ export class Page {
     const { ui, store, navigation } = this;
     this.#isShown = true;
     ui.frame.prepend(this.root);
+    const features = this.features.all; // a pane starts those that it adds
     this.#createViews();
     this.#listen();
-    for (const feature of this.features.all) feature.start?.();
+    for (const feature of features) feature.start?.();
     this.sync.start();
     const last = this.memory.start();
     navigation.wanted ||= last;

@@ -5,6 +5,7 @@
 import { parseKey } from '../model/conversation.js';
 import { parts } from '../parts.js';
 import { Composer } from '../view/composer.js';
+import { moreButton } from '../view/composer/more.js';
 import { restrictionView } from '../view/composer/restriction.js';
 import { SlowMode } from '../view/composer/slow-mode.js';
 import { headerView } from '../view/header.js';
@@ -14,9 +15,10 @@ import { thumbnailOf } from '../view/preview.js';
 import { ThreadView } from '../view/thread.js';
 import { sendEdit } from './edits.js';
 import { messageActions } from './message-actions.js';
+import { addThreadFeatures } from './thread-features.js';
 
 /**
- * @typedef {import('./message-actions.js').Needs & import('./assembly.js').Needs<'reading' | 'groups'>} Needs
+ * @typedef {import('./assembly.js').Page} Needs the features of a thread choose from all members
  */
 
 /**
@@ -24,8 +26,9 @@ import { messageActions } from './message-actions.js';
  * @returns {(changed: import('./drawing.js').Changed) => void}
  */
 export function conversationPane(needs) {
-  const { ui, store, views, navigation, actions, chat, reading, contacts } = needs;
+  const { ui, store, views, navigation, actions, chat, reading, contacts, features } = needs;
   const { t, byId } = ui;
+  const added = addThreadFeatures(needs);
   const thread = new ThreadView(ui, store, {
     older: () => chat.history.loadOlder(),
     newer: () => chat.history.loadNewer(),
@@ -49,6 +52,9 @@ export function conversationPane(needs) {
   });
   const slowMode = new SlowMode(ui, store);
   const composer = composerOf(needs, thread, slowMode);
+  const drawMore = moreButton(ui, () =>
+    store.conversations.has(store.open) ? features.menuEntries('composer', store.open) : [],
+  );
   views.thread = thread;
   views.composer = composer;
   store.heldId = () => thread.heldId ?? null;
@@ -63,6 +69,7 @@ export function conversationPane(needs) {
   });
   preloadNear(byId('emoji', HTMLElement), parts.emoji);
   preloadNear(byId('record', HTMLElement), parts.recorder);
+  for (const feature of added) feature.start?.();
 
   return (changed) => {
     if (!changed.has('thread')) return;
@@ -74,18 +81,21 @@ export function conversationPane(needs) {
     if (composer.form.hidden) composer.interruptRecording();
     composer.open(c?.key ?? '', c ? store.people.peer(c).name : '', c?.draft ?? '');
     slowMode.draw();
+    drawMore();
     thread.render();
   };
 }
 
 /** @param {Needs} needs @param {ThreadView} thread @param {SlowMode} slowMode */
 function composerOf(needs, thread, slowMode) {
-  const { ui, store, navigation, actions, chat, uploads, memory, groups } = needs;
+  const { ui, store, navigation, actions, chat, uploads, memory, groups, features } = needs;
   return new Composer(ui, {
     send(key, type, content, options) {
       thread.follow();
       chat.sending.send(type, content, key, options);
     },
+    outgoing: (key, type, content) =>
+      features.all.reduce((sent, feature) => feature.outgoing?.(key, type, sent) ?? sent, content),
     attach(key, files, fields, options) {
       thread.follow();
       files.forEach((file, i) => uploads.send(key, file, i === 0 ? fields : {}, options));

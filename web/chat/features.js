@@ -22,6 +22,7 @@ import { unsent } from './unsent.js';
  * @property {string} person on a card, or in the menu of a chat with that user
  * @property {import('../view/moderation.js').Offender} member in a list of the people of a conversation
  * @property {void} settings
+ * @property {string} composer the key of the open conversation. The menu is beside the text field
  */
 
 /**
@@ -35,6 +36,9 @@ import { unsent } from './unsent.js';
  * @property {{[Menu in keyof Menus]?: (subject: Menus[Menu]) => import('../view/menu.js').Action[]}} [menuEntries]
  * @property {Record<string, import('../view/thread/types.js').Body>} [classes] draws the bodies of its messages, by the
  *   `as` of their rows in model/classes.js
+ * @property {import('../view/thread/types.js').Addition[]} [additions] its regions in and below the bubbles
+ * @property {(key: string, type: string, content: any) => any} [outgoing] returns the content to send for a new message
+ *   of the text field
  * @property {(items: Item[]) => import('../view/thread/types.js').Check | undefined} [check] the check mark of a
  *   message or an album
  * @property {() => {close(): unknown} | undefined} [layer] what a back button closes before the conversation
@@ -58,7 +62,7 @@ const FEATURES = [
 ];
 
 export class Features {
-  /** @type {Feature[]} */
+  /** The pane of the conversation adds those of thread-features.js. @type {Feature[]} */
   all = [];
 
   /** Creates the features. They can keep this object, but ask it only later. @param {import('./assembly.js').Page} page */

@@ -68,6 +68,7 @@ export function messageActions(page) {
     },
     canChange: (item) => store.rights.mayChange(item, store.now()),
     classes: Object.assign({}, ...page.features.all.map((feature) => feature.classes)),
+    additions: page.features.all.flatMap((feature) => feature.additions ?? []),
     rights: () => store.rights,
     menuEntries: (items) => page.features.menuEntries('message', items),
     check: (items) => page.features.check(items),

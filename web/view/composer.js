@@ -38,6 +38,7 @@ import { askFiles } from './composer/send-files.js';
 /**
  * @typedef {object} ComposerActions
  * @property {(key: string, type: string, content: any, options?: SendOptions) => void} send
+ * @property {(key: string, type: string, content: any) => any} outgoing what the features make of a typed message
  * @property {(key: string, files: import('../service/uploads.js').Attachment[], fields: object, options?: SendOptions) => void} attach `fields` are for the first file
  * @property {(key: string, recording: import('../service/uploads.js').Recording, fields: object, options?: SendOptions) => void} record
  * @property {(what: string) => void} typing
@@ -293,8 +294,9 @@ export class Composer {
       toast(t('compose.long', { size: bytes(size, this.ui.texts.locale), limit: bytes(CONTENT_LIMIT, this.ui.texts.locale) }));
       return;
     }
+    const type = 'referMsg' in content ? 'RC:ReferenceMsg' : 'RC:TxtMsg';
     if (this.#subject?.edits) this.actions.edit(this.#subject.edits, this.#typed(this.#subject), content);
-    else this.actions.send(this.#key, 'referMsg' in content ? 'RC:ReferenceMsg' : 'RC:TxtMsg', content, this.#subject?.options);
+    else this.actions.send(this.#key, type, this.actions.outgoing(this.#key, type, content), this.#subject?.options);
     this.#picker?.close();
     this.mentions.setText('');
     this.about(null);

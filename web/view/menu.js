@@ -11,7 +11,7 @@ import { rememberFocus } from './heir.js';
 /**
  * @typedef {object} Action
  * @property {string} label
- * @property {keyof typeof import('./icons.js').drawings} [icon] without one, the label is an emoji in a row above the other actions
+ * @property {Parameters<typeof icon>[0]} [icon] without one, the label is an emoji in a row above the other actions
  * @property {boolean} [danger]
  * @property {() => void} run
  */

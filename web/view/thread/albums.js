@@ -7,6 +7,7 @@ import { arrange, h } from '../dom.js';
 import { drawer } from '../draw.js';
 import { formatted } from '../formatted.js';
 import { pressed } from '../menu.js';
+import { additionsDrawer, additionValues } from './additions.js';
 import { drawHead } from './bubble-head.js';
 import { surroundValues } from './bubble.js';
 import { checkDrawer } from './check.js';
@@ -31,6 +32,7 @@ export function albumValues(album, scene) {
   return {
     frame: { sender: senderValues(first.item, scene), ...surroundValues(first, scene) },
     reactions: reactionValues(first.item, scene),
+    additions: additionValues(first, scene),
     check: scene.actions.check(itemsOf(first)),
     isFirst: first.first,
     isLast: album[album.length - 1].last,
@@ -58,8 +60,16 @@ function drawAlbum({ sender, head, caption, fold }, context) {
 
   const props = { class: `album ${sender.isMe ? 'mine' : 'theirs'}`, part: partOf('message', sender) };
   const li = h('li', { ...props, tabindex: -1 }, senderFace(ui, sender), bubble);
+  const reactionsEnd = bubble.appendChild(new Text());
   const end = bubble.appendChild(h('div'));
-  return { li, list, updateReactions: reactionsDrawer(end, context), updateCheck: checkDrawer(ui, li) };
+  const updateAdditions = additionsDrawer({ bubble: end, below: end }, context);
+  return {
+    li,
+    list,
+    updateAdditions,
+    updateReactions: reactionsDrawer(reactionsEnd, context),
+    updateCheck: checkDrawer(ui, li),
+  };
 }
 
 /** Screen readers tell only what has the focus. The quote, caption and reactions are outside of it. @param {Element} album */
@@ -74,8 +84,9 @@ function describeFocusable(album) {
  */
 export function albumDrawer(context) {
   const frameOf = drawer(context.ui, (/** @type {Values['frame']} */ frame) => drawAlbum(frame, context));
-  return ({ frame, reactions, check, isFirst, isLast }, photos) => {
-    const { li, list, updateReactions, updateCheck } = frameOf(frame);
+  return ({ frame, reactions, additions, check, isFirst, isLast }, photos) => {
+    const { li, list, updateAdditions, updateReactions, updateCheck } = frameOf(frame);
+    updateAdditions(additions);
     updateReactions(reactions);
     updateCheck(check);
     li.classList.toggle('first', isFirst);

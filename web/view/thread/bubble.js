@@ -11,6 +11,7 @@ import { drawer } from '../draw.js';
 import { formatted } from '../formatted.js';
 import { pressed } from '../menu.js';
 import { progressIcon } from '../progress.js';
+import { additionsDrawer, additionValues } from './additions.js';
 import { bodyValues, drawBody, unsupported } from './bodies.js';
 import { drawHead, headValues } from './bubble-head.js';
 import { checkDrawer } from './check.js';
@@ -56,6 +57,7 @@ export function bubbleValues(row, scene) {
     live: {
       classes,
       body: live,
+      additions: row.album ? null : additionValues(row, scene),
       meta: metaValues(row),
       // Reactions to the first photo are those to its album.
       reactions: row.album?.[0] === row ? null : reactionValues(item, scene),
@@ -104,6 +106,7 @@ export function drawBubble(frame, context) {
   const { sender, surround } = frame;
   const content = drawContent(frame, context);
   const meta = h('span', { class: 'meta' });
+  const reactionsEnd = new Text();
   const note = h('div', { class: 'message-note' });
 
   // The album around a photo has the sender and the CSS parts.
@@ -120,7 +123,7 @@ export function drawBubble(frame, context) {
     'li',
     { class: `message ${side}${surround ? '' : ' tile'}`, part: surround && partOf('message', sender), tabindex: -1 },
     surround && senderFace(ui, sender),
-    h('div', { class: 'message-main' }, bubble, menuButton(context), note),
+    h('div', { class: 'message-main' }, bubble, menuButton(context), reactionsEnd, note),
   );
   pressed(bubble, context.openMenu);
   // The site's own drawings are meant to be seen whole.
@@ -135,7 +138,8 @@ export function drawBubble(frame, context) {
     }
   });
   const updateMeta = drawer(ui, (/** @type {Values['live']['meta']} */ values) => fill(meta, drawMeta(ui, values)));
-  const updateReactions = reactionsDrawer(note, context);
+  const updateReactions = reactionsDrawer(reactionsEnd, context);
+  const updateAdditions = additionsDrawer({ bubble: meta, below: note }, context);
   const updateCheck = checkDrawer(ui, li);
   const updateNote = noteDrawer(note, context);
 
@@ -143,6 +147,7 @@ export function drawBubble(frame, context) {
   function update(live) {
     for (const [name, isOn] of Object.entries(live.classes)) li.classList.toggle(name, isOn);
     updateBody(live.body);
+    updateAdditions(live.additions);
     updateMeta(live.meta);
     updateReactions(live.reactions);
     updateCheck(live.check);

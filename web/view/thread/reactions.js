@@ -35,10 +35,10 @@ export function reactionValues({ reactions }, { ui, people }) {
 }
 
 /**
- * @param {Element} note of the message. The reactions precede it
+ * @param {ChildNode} end the reactions precede it
  * @param {import('./types.js').RowContext} context
  */
-export function reactionsDrawer(note, { ui, actions, item }) {
+export function reactionsDrawer(end, { ui, actions, item }) {
   const showAll = () => actions.reactors(item());
   const toggle = (/** @type {string} */ emoji) => (actions.canWrite() ? actions.react(item(), emoji) : showAll());
   /** Most messages never need it. @type {HTMLElement | undefined} */
@@ -48,7 +48,7 @@ export function reactionsDrawer(note, { ui, actions, item }) {
     if (values && !place) {
       place = h('div', { class: 'reactions' });
       pressed(place, showAll);
-      note.before(place);
+      end.before(place);
     }
     if (!place) return;
 

@@ -38,11 +38,20 @@
  * @property {(live: any) => void} [update] gets the first `live` values, and each change of them
  */
 
+/**
+ * @typedef {object} Addition a region that a feature adds to messages. An album has those of its first photo
+ * @property {string} name is unique among the additions
+ * @property {'bubble' | 'below'} place after the body, or below the bubble and its reactions
+ * @property {(row: Bubble, scene: Scene) => unknown} values null: the message has no such region
+ * @property {(values: any, context: RowContext) => Element} draw other values replace only this element
+ */
+
 /** @typedef {{state: 'on' | 'off' | 'mixed', label: string}} Check `mixed`: only some photos of an album are selected */
 
 /**
  * @typedef {object} MessageActions
  * @property {Record<string, Body>} [classes] the bodies that features add, by their `as`
+ * @property {Addition[]} [additions]
  * @property {(item: Item) => void} view opens a photo or a video in the viewer
  * @property {(id: string) => void} jump scrolls to a message
  * @property {() => boolean} canWrite whether the user can write in the open conversation
