@@ -4,6 +4,8 @@
 //! cannot collide with the fields of applications. The text says the same in words, for clients that do not
 //! know the field, for notifications and for the search.
 
+pub mod poll;
+
 use crate::model::{Content, json};
 use serde_json::{Value, value::RawValue};
 use std::collections::BTreeMap;

@@ -12,9 +12,10 @@
 //! falls; no node below it stays linked.
 
 use crate::{
+    interactive::poll::{self, Poll},
     log::{Body, Fact, FactKey, FactValue},
     model::{NodeId, Timestamp},
-    replica::{Effect, Refused, Replica, Turn},
+    replica::{Effect, Outgoing, Refused, Replica, Turn},
 };
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -145,6 +146,14 @@ impl Replica {
             }
             None => Err(Refused::Busy(Duration::from_millis(200))),
         }
+    }
+
+    /// Makes sure that all nodes know the rules for a new message.
+    pub(super) fn require_level_of(&mut self, turn: &mut Turn, message: &Outgoing) -> Result<(), Refused> {
+        if self.cluster.level < poll::LEVEL && Poll::in_content(&message.class, &message.content).is_some() {
+            self.require_level(turn, poll::LEVEL)?;
+        }
+        Ok(())
     }
 
     /// Refuses to forget a node that is running.

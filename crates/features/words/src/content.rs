@@ -129,7 +129,7 @@ fn is_json_object(text: &str) -> bool {
     text.trim_start().starts_with('{') && serde_json::from_str::<IgnoredAny>(text).is_ok()
 }
 
-fn replacement(verdict: Verdict<String>) -> Result<Option<String>, Cause> {
+pub(super) fn replacement(verdict: Verdict<String>) -> Result<Option<String>, Cause> {
     match verdict {
         Verdict::Pass => Ok(None),
         Verdict::Replaced(text) => Ok(Some(text)),

@@ -20,6 +20,7 @@ pub use matching::Pattern;
 use content::Part;
 use hongyan_config::{Config, masks::Mask};
 use hongyan_core::{
+    interactive::poll::Wording,
     log::{FactKey, Table},
     model::{Content, UserKey},
     read::records,
@@ -103,8 +104,29 @@ impl WordFilter for Words {
 }
 
 impl Words {
-    /// Applies masks and then words. In the other order, a replaced word could disguise an address.
+    /// Checks a text. The lines of a poll, also of a forwarded one, are checked one by one. Otherwise, a mask
+    /// would take their keycaps for the digits of a phone number.
     fn apply(
+        &self,
+        masks: &[Mask],
+        list: Option<&List>,
+        part: Part,
+        text: &str,
+        masked: &mut Masked,
+    ) -> Verdict<String> {
+        let mut check = |text: &str| self.apply_to_whole(masks, list, part, text, masked);
+        let Some(mut wording) = Wording::parse(text) else { return check(text) };
+
+        match wording.rewrite(|line| content::replacement(check(line))) {
+            Ok(false) => Verdict::Pass,
+            Ok(true) if wording.text().len() > self.max_content => Verdict::Blocked(Cause::TooLarge),
+            Ok(true) => Verdict::Replaced(wording.text()),
+            Err(cause) => Verdict::Blocked(cause),
+        }
+    }
+
+    /// Applies masks and then words. In the other order, a replaced word could disguise an address.
+    fn apply_to_whole(
         &self,
         masks: &[Mask],
         list: Option<&List>,

@@ -4,6 +4,7 @@ use base64::{Engine as _, engine::general_purpose::STANDARD};
 use hongyan_api_framework::error::ApiError;
 use hongyan_core::{
     files::link_members,
+    interactive::poll::{self, Poll},
     model::{ClassTexts, Content, ContentError, Message, MessageId, json::parse_content},
 };
 use hongyan_interfaces::files::{FileInfo, Picture};
@@ -47,6 +48,13 @@ impl Standard {
 
     pub fn notice(text: &str) -> Self {
         Self { class: NOTICE, members: json!({ "message": text }) }
+    }
+
+    pub fn poll(poll: &Poll) -> Self {
+        Self {
+            class: TEXT,
+            members: json!({ "content": poll.wording.text(), poll::MEMBER: poll.settings() }),
+        }
     }
 
     /// A picture, a video or another file.

@@ -3,6 +3,7 @@
 use super::{
     content::{self, Standard},
     place::Place,
+    polls::PollField,
 };
 use crate::context::Context;
 use base64::{Engine as _, engine::general_purpose::STANDARD};
@@ -13,7 +14,10 @@ use hongyan_api_framework::{
     plain::{JsonObject, LongText},
     sending::message_parameters::{Class, MessageContent, StoredUid},
 };
-use hongyan_core::model::{UserKey, class_flags};
+use hongyan_core::{
+    interactive::poll::Poll,
+    model::{UserKey, class_flags},
+};
 use hongyan_interfaces::files::{Code, FileId, FileInfo};
 
 parameters! {
@@ -28,6 +32,8 @@ parameters! {
         /// Whether the text is a grey line in the middle of the chat. It does not count as unread. Default:
         /// `false`.
         notice: Option<bool> = "notice",
+        /// A poll, for a message that has it instead of a text or a file.
+        poll: Option<PollField> = "poll",
         /// The id of a message in the same place, which this one quotes.
         reply_to: Option<StoredUid> = "replyTo",
         /// A class of your own, for a message that has `content` instead of a text or a file.
@@ -42,6 +48,7 @@ enum Sort<'a> {
     Text(&'a str),
     Markdown(&'a str),
     Notice(&'a str),
+    Poll(&'a Poll),
     File { id: &'a str, caption: Option<&'a str> },
     Custom { class: &'a Class, content: &'a str },
 }
@@ -68,6 +75,7 @@ impl Draft {
             ("file", self.file.is_some()),
             ("markdown", is_markdown),
             ("notice", is_notice),
+            ("poll", self.poll.is_some()),
             ("replyTo", self.reply_to.is_some()),
         ];
         let allow_only = |with: &str, allowed: &[&str]| match given
@@ -91,6 +99,10 @@ impl Draft {
             (None, None) => {}
         }
 
+        if let Some(PollField(poll)) = &self.poll {
+            allow_only("poll", &["replyTo"])?;
+            return Ok(Sort::Poll(poll));
+        }
         if let Some(file) = &self.file {
             allow_only("file", &["text", "replyTo"])?;
             return Ok(Sort::File { id: &file.0, caption: text });
@@ -109,6 +121,7 @@ impl Draft {
             Sort::Text(text) => ("text", "", text.into()),
             Sort::Markdown(text) => ("markdown", "", text.into()),
             Sort::Notice(text) => ("notice", "", text.into()),
+            Sort::Poll(poll) => ("poll", "", format!("{}{}", poll.settings(), poll.wording.text())),
             Sort::File { id, caption } => ("file", id, caption.unwrap_or_default().into()),
             Sort::Custom { class, content } => {
                 content::checked("content", content.into(), max)?;
@@ -147,6 +160,11 @@ impl Draft {
             Sort::Text(text) => Standard::text(text),
             Sort::Markdown(text) => Standard::markdown(text),
             Sort::Notice(text) => Standard::notice(text),
+            Sort::Poll(poll) if poll.has_ended(context.hub.now()) => {
+                let why = "is invalid: ends must be in the future, in milliseconds since 1970";
+                return Err(ApiError::parameter("poll", why));
+            }
+            Sort::Poll(poll) => Standard::poll(poll),
             Sort::File { id, caption } => {
                 let files = &context.services.files;
                 let file = own_file(context, from, id).await?;

@@ -5,6 +5,7 @@
 //! | `place` | the conversation, chatroom or private chat that a call names |
 //! | `sending`, `draft` | `messages/send`: who may send, and what its fields mean |
 //! | `content` | the contents that chats understand |
+//! | `polls` | the field `poll`, and `polls/get` |
 //! | `keys` | repetitions of `messages/send` |
 //! | `shown` | a message in a response |
 
@@ -12,6 +13,7 @@ mod content;
 mod draft;
 pub(crate) mod keys;
 mod place;
+pub(crate) mod polls;
 pub(crate) mod sending;
 mod shown;
 

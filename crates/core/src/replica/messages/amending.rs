@@ -6,6 +6,8 @@
 //! end, which calls the server API in a user's name, can *lock* a message. Clients can then only react to it,
 //! as they can to the notices of the server. They never edit what it has sent. Deleting for oneself is always allowed.
 //!
+//! Nobody edits a poll. Its votes are reactions, which only their voters change, and only until its end.
+//!
 //! The amendments of one message are limited in number and size. The sender, reactions and the back end each
 //! have an allowance beyond the common limit, so that no user can block them by using it up.
 //!
@@ -16,6 +18,7 @@
 use super::sending::check_age;
 use crate::{
     access::{Access, MAX_ID_AHEAD},
+    interactive::poll::Poll,
     log::{Amend, Amended, Amendment, Body, GroupKey, Item, Keys},
     model::{Conversation, Flags, Kind, Message, MessageId, Origin, Timestamp, UserId, UserKey},
     read::{
@@ -93,6 +96,8 @@ pub struct Target {
     is_from_server: bool,
     /// Whether it is the record of a call. Then the back end, too, can only react to it.
     is_call: bool,
+    /// The poll, if it is one.
+    poll: Option<Box<Poll>>,
 }
 
 /// Finds the message that `by` wants to amend. The server API also finds messages that this user does not
@@ -129,6 +134,7 @@ pub fn target(
         is_locked: amended.protects(message),
         is_from_server: message.origin() == Some(Origin::Server),
         is_call: message.is_call(),
+        poll: Poll::of(message, &amended).map(Box::new),
         amended,
     }))
 }
@@ -210,6 +216,33 @@ impl Target {
         self.sender() == self.template.by.id()
     }
 
+    /// Whether a reaction to the message is a vote.
+    fn is_vote(&self, emoji: &str) -> bool {
+        self.poll.as_ref().is_some_and(|poll| poll.option_of(emoji).is_some())
+    }
+
+    /// Checks that the change keeps the meaning of the votes of a poll.
+    fn check_poll(&self, caller: Caller, change: &Amend, now: Timestamp) -> Result<(), Refused> {
+        let has_ended = self.poll.as_ref().is_some_and(|poll| poll.has_ended(now));
+        let why = match change {
+            Amend::Edit(_) if self.poll.is_some() => "a poll cannot be edited",
+            Amend::Edit(content) if Poll::in_content(&self.class, content).is_some() => {
+                "an edit cannot turn a message into a poll"
+            }
+            Amend::Reaction(emoji, _) if self.is_vote(emoji) && !caller.is_client() => {
+                "only its voter can withdraw a vote. Delete the poll instead"
+            }
+            Amend::Reaction(emoji, _) if self.is_vote(emoji) && has_ended => "the poll has ended",
+            Amend::Edit(_)
+            | Amend::Reaction(..)
+            | Amend::Expansion(_)
+            | Amend::Hide
+            | Amend::Clear
+            | Amend::Erased => return Ok(()),
+        };
+        Err(Refused::NotAllowed(why))
+    }
+
     /// Checks that the change is allowed and within the limits. Adds the new keys of an expansion to `self`.
     fn admit(
         &mut self,
@@ -242,7 +275,7 @@ impl Target {
             Amend::Edit(_) if self.is_from_server && is_client => {
                 Err(Refused::NotAllowed("only the application can edit a message that it has sent"))
             }
-            Amend::Reaction(emoji, true) => self.check_reaction(caller, emoji),
+            Amend::Reaction(emoji, true) if !self.is_vote(emoji) => self.check_reaction(caller, emoji),
             Amend::Expansion(keys) => self.admit_keys(caller, keys),
             _ => Ok(()),
         }
@@ -306,13 +339,14 @@ impl Target {
         Amendment { change, locks, ..self.template }
     }
 
-    /// Checks the limits for a reaction that the user adds.
+    /// Checks the limits for a reaction that the user adds. Votes do not count as reactions of the user.
     fn check_reaction(&self, caller: Caller, emoji: &Arc<str>) -> Result<(), Refused> {
         let reactions = &self.amended.reactions;
         // `None` if nobody has reacted with this emoji yet.
         let spelling = self.amended.listed_spelling(emoji);
         let is_other_own = |(other, users): &&(Arc<str>, Vec<Arc<str>>)| {
-            Some(other) != spelling.as_ref() && users.iter().any(|user| **user == *self.template.by.id())
+            let is_own = users.iter().any(|user| **user == *self.template.by.id());
+            is_own && Some(other) != spelling.as_ref() && !self.is_vote(other)
         };
         // The user's reactions with other emoji, plus the new one.
         let own = reactions.iter().filter(is_other_own).count() + 1;
@@ -398,6 +432,7 @@ impl Replica {
         }
 
         let mut target = state.target.ok_or(Refused::NoMessage)?;
+        target.check_poll(caller, change, turn.now)?;
         target.admit(caller, request)?;
         target.check_policy(&self.policy(caller), change, turn.now)?;
 

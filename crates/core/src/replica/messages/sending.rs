@@ -236,6 +236,7 @@ impl Replica {
         if needs_state && state.is_none() {
             return look_up();
         }
+        self.require_level_of(turn, outgoing)?;
 
         let ids = cached_ids.unwrap_or_else(|| Concerned::messages(user, outgoing.kind, &outgoing.to));
         // The permission for a chatroom in slow mode is never cached, so its messages have `state`.
