@@ -21,7 +21,7 @@ use hongyan_edge::{Edge, local::guide};
 use hongyan_hub::{agreement::Agreement, apps::cluster::ClusterApps};
 use hongyan_membership::Lifecycle as _;
 use hongyan_mesh::Mesh;
-use hongyan_upkeep::{Incomplete, Purge, retention};
+use hongyan_upkeep::{Incomplete, Purge, replies, retention};
 use std::{future::IntoFuture as _, io, net::SocketAddr, sync::Arc};
 use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
@@ -92,6 +92,9 @@ impl Node {
         });
         if self.store.shared_id().is_some() {
             tasks.spawn("keep_reached", &self.hub, hongyan_upkeep::future::keep_reached);
+            tasks.spawn("index_replies", &self.hub, replies::index_shared);
+        } else {
+            tasks.spawn("index_replies", &self.hub, replies::index);
         }
         let settings = self.config.retention.clone();
         tasks.spawn("retention", &self.hub, move |hub| retention::run(hub, settings.clone()));

@@ -12,6 +12,7 @@
 //! | `healing`, `refill` | replace a damaged store with a copy from a peer |
 //! | `incomplete`, `written` | notice that a store or a database lacks items |
 //! | `backups`, `schedule` | write backups, on request and regularly |
+//! | `replies` | indexes the replies that older releases have stored |
 //! | `retention`, `purge` | delete old items, and remove deleted content from the files |
 //!
 //! Most `tracing` calls of this crate set a target under `hongyan::node`, because the manual documents that
@@ -30,6 +31,7 @@ pub mod leaps;
 mod metrics;
 mod purge;
 mod refill;
+pub mod replies;
 pub mod retention;
 mod schedule;
 mod scrub;

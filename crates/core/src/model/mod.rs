@@ -11,6 +11,7 @@ pub mod json;
 mod message;
 mod node;
 mod preview;
+mod reply;
 
 pub use class::{ClassFlags, class_flags};
 pub use class_texts::ClassTexts;
@@ -23,3 +24,4 @@ pub use message::{
     CallMark, Flags, INTERRUPTED, Marks, Message, Origin, Push, PushOptions, RecalledAs, is_directed_at,
 };
 pub use node::NodeId;
+pub use reply::{ORIGINAL_FIELD, ROOT_FIELD, Root};

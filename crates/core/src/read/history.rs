@@ -15,7 +15,7 @@ use super::{
 use crate::{
     access::{MAX_ID_AHEAD, Reader},
     log::Item,
-    model::{ConversationId, Flags, MessageId, RecalledAs},
+    model::{ConversationId, Flags, MessageId, RecalledAs, Root},
     store::{HistoryRow, Result, Row, ScanOrder},
 };
 use std::{
@@ -110,13 +110,53 @@ pub fn history(
     bytes: usize,
 ) -> Result<HistoryPage> {
     let amendments = Amendments::of(view, conversation, reader, direction.order())?;
-    read_page(view, conversation, reader, direction, Size::Page { limit, bytes }, amendments)
+    read_page(view, conversation, Selection::All, reader, direction, Size::Page { limit, bytes }, amendments)
+}
+
+/// Like [`history`], but the page has only the replies whose root is the message `root`.
+pub fn replies_to(
+    view: View<'_>,
+    conversation: ConversationId,
+    root: MessageId,
+    reader: Reader<'_>,
+    direction: Direction,
+    limit: usize,
+    bytes: usize,
+) -> Result<HistoryPage> {
+    let amendments = Amendments::of(view, conversation, reader, direction.order())?;
+    let selection = Selection::Replies(Root::of(root));
+    read_page(view, conversation, selection, reader, direction, Size::Page { limit, bytes }, amendments)
+}
+
+/// Which messages of a conversation a page can have.
+#[derive(Clone, Copy)]
+enum Selection {
+    All,
+    Replies(Root),
+}
+
+/// The rows in the history of the listed replies. Copies of a message can name different roots, so the list of
+/// one root does not tell which copy is the message.
+fn with_all_copies(
+    view: View<'_>,
+    conversation: ConversationId,
+    listed: &[HistoryRow],
+) -> Result<Vec<HistoryRow>> {
+    let mut ids: Vec<_> = listed.iter().map(|(id, _)| *id).collect();
+    ids.dedup();
+
+    let mut rows = Vec::new();
+    for id in ids {
+        rows.extend(view.rows_of(conversation, id)?.into_iter().map(|row| (id, row)));
+    }
+    Ok(rows)
 }
 
 /// Scans rows in the direction, and adds their messages until the page is full or [`MAX_ROWS`] are read.
 fn read_page(
     view: View<'_>,
     conversation: ConversationId,
+    selection: Selection,
     reader: Reader<'_>,
     direction: Direction,
     size: Size,
@@ -128,17 +168,24 @@ fn read_page(
         return Ok(HistoryPage::default());
     };
 
-    let mut scan =
-        Rows::new(view, conversation, ids, direction.order()).with_imported().expecting(size.needed());
+    let scan = match selection {
+        Selection::All => Rows::new(view, conversation, ids, direction.order()).with_imported(),
+        Selection::Replies(root) => Rows::new(view, conversation.replies(root), ids, direction.order()),
+    };
+    let mut scan = scan.expecting(size.needed());
     let mut filling = Filling { view, reader, amendments, size, page: HistoryPage::default(), bytes: 0 };
     let mut rows_read = 0;
     while let Some(rows) = scan.next()? {
+        rows_read += rows.len();
+        let rows = match selection {
+            Selection::All => rows,
+            Selection::Replies(_) => with_all_copies(view, conversation, &rows)?,
+        };
         let messages = filling.shown_messages(&rows)?;
         if filling.add(&messages)?.is_break() {
             break;
         }
 
-        rows_read += rows.len();
         if rows_read >= MAX_ROWS {
             filling.page.next = scan.position().map(|id| direction.bound_including(id));
             break;
@@ -244,7 +291,8 @@ pub(super) enum Newest {
 /// Finds the newest message in the reader's history, without regard to amendments.
 pub(super) fn newest(view: View<'_>, conversation: ConversationId, reader: Reader<'_>) -> Result<Newest> {
     first_found(reader, MessageId::MAX, |before| {
-        read_page(view, conversation, reader, Direction::Before(before), Size::First, Amendments::none())
+        let direction = Direction::Before(before);
+        read_page(view, conversation, Selection::All, reader, direction, Size::First, Amendments::none())
     })
 }
 
@@ -259,7 +307,8 @@ pub(super) fn newest_kept(
     first_found(reader, before, |from| {
         let size = if from == before { Size::First } else { BEHIND_DELETED };
         let amendments = Amendments::of(view, conversation, reader, ScanOrder::Descending)?;
-        let mut page = read_page(view, conversation, reader, Direction::Before(from), size, amendments)?;
+        let direction = Direction::Before(from);
+        let mut page = read_page(view, conversation, Selection::All, reader, direction, size, amendments)?;
         page.messages.retain(|item| !item.recalled_as().has(RecalledAs::DELETED));
         Ok(page)
     })

@@ -30,6 +30,7 @@ pub mod permissions;
 pub mod quotes;
 mod receipts;
 pub mod records;
+mod replies;
 pub mod restrictions;
 pub mod roles;
 mod rows;
@@ -63,7 +64,7 @@ pub use groups::{
     group_setting, groups_with, invitations, meant_kind, member_setting, members, members_with,
     outlasts_room, penalties_since, slow_mode, valid_facts,
 };
-pub use history::{Direction, HistoryPage, history};
+pub use history::{Direction, HistoryPage, history, replies_to};
 pub use imported::{imported, imported_anywhere, message_id};
 pub use memberships::{
     Joined, Memberships, Named, RECENTLY_LEFT, access, as_reader, former_name, groups, groups_after,
@@ -71,6 +72,7 @@ pub use memberships::{
 };
 pub use penalties::{Penalties, muted_among, penalties};
 pub use receipts::{Readers, readers};
+pub use replies::{MAX_REPLIES, ReplyCounts, reply_counts};
 pub use restrictions::{is_muted, is_muted_alone, is_muted_widely, muted_in_all};
 pub use search::readable_groups;
 pub use sent::{SentPage, recently_sent, sent_by};

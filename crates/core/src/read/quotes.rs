@@ -8,14 +8,12 @@
 use super::{View, copies};
 use crate::{
     log::Item,
-    model::{Content, ConversationId, Flags, MessageId, UserId},
+    model::{Content, ConversationId, Flags, MessageId, ORIGINAL_FIELD, UserId},
     store::Result,
 };
 use serde_json::value::RawValue;
 use std::{collections::BTreeMap, sync::Arc};
 
-/// The field of a reply that has the id of its original.
-const ORIGINAL_ID: &str = "referMsgUid";
 /// The field of a reply that has the id of the original's sender.
 const AUTHOR_ID: &str = "referMsgUserId";
 /// What replaces the quote: an empty text, and RongCloud's status for a recalled original.
@@ -97,7 +95,7 @@ fn parse_reply(content: &Content) -> Option<Reply<'_>> {
     let fields: Fields<'_> = serde_json::from_str(json).ok()?;
     let text = |name: &str| serde_json::from_str::<String>(fields.get(name)?.get()).ok();
 
-    let original: Option<MessageId> = text(ORIGINAL_ID).and_then(|id| id.parse().ok());
+    let original: Option<MessageId> = text(ORIGINAL_FIELD).and_then(|id| id.parse().ok());
     let author = text(AUTHOR_ID);
     (original.is_some() || author.is_some()).then_some(Reply { original, author, fields })
 }

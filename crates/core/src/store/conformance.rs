@@ -12,6 +12,7 @@ mod imported;
 mod items;
 mod lists;
 mod random;
+mod replies;
 
 use super::{Batch, Indexer, MemoryStore, Newest, ScanOrder, Seq, State, Store, StoreError, Summary, What};
 use crate::{
@@ -30,6 +31,7 @@ pub use lists::{
     users_are_listed_by_name,
 };
 pub use random::same_as_memory;
+pub use replies::{older_replies_are_indexed_step_by_step, replies_are_listed_while_they_have_their_content};
 use std::{ops::RangeInclusive, sync::Arc};
 
 /// Creates stores for the tests.
@@ -104,6 +106,8 @@ macro_rules! store_conformance {
             superseded_facts_are_deleted,
             trimming_keeps_unknown_facts,
             imported_messages_have_rows_of_their_own,
+            replies_are_listed_while_they_have_their_content,
+            older_replies_are_indexed_step_by_step,
             same_as_memory
         );
     };

@@ -29,6 +29,7 @@ pub(super) mod authored;
 mod imported;
 mod kinds;
 mod planner;
+pub(super) mod replies;
 
 pub use kinds::{is_kept, is_placeholder, is_recent_kind, is_superseded, placeholder};
 
@@ -209,6 +210,7 @@ impl Indexer {
         let second = ids.message.with_time(checkpoint.at);
         let mut changes = vec![Change::LogDeleted(seq)];
         changes.extend(authored::deletion(seq, item));
+        changes.extend(replies::deletion(seq, item));
 
         match &item.body {
             Body::Message(message) if message.is_imported() => changes.extend(imported::deletion(seq, ids)),

@@ -60,7 +60,7 @@ pub use cleanup::{compact, expire, expired_before, forget_removals, is_forgettab
 pub use copy::copy;
 pub use erasing::{Erasing, Scan, Swept, UserErasure};
 pub use error::{Result, StoreError};
-pub use index::{Change, Indexer, Lookup, Plan};
+pub use index::{Change, Indexer, Lookup, Plan, replies::index_replies};
 pub use intercepted::Intercepted;
 pub use lists::{GroupOf, MAX_SEARCH_NAME, Memberships, search_name};
 pub use memory::MemoryStore;

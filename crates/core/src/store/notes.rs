@@ -87,6 +87,12 @@ impl Note {
         Self(vec![COMPACTED, 0])
     }
 
+    /// The position up to which the [replies are indexed](super::index_replies). Without this note, none is.
+    #[must_use]
+    pub fn replies() -> Self {
+        Self(vec![COMPACTED, 1])
+    }
+
     /// The log no longer has the items that this user's erasure at the time `at` covers. The value is the
     /// [`Scan`](super::Scan) that has looked for them.
     #[must_use]
@@ -94,8 +100,8 @@ impl Note {
         Self([&[SWEPT][..], &user.0.to_be_bytes(), &at.0.to_be_bytes()].concat())
     }
 
-    /// The notes of [`Self::compacted`], [`Self::authored`] and [`Self::swept`]. This relies on `SWEPT`
-    /// directly following `COMPACTED`.
+    /// The notes of [`Self::compacted`], [`Self::authored`], [`Self::replies`] and [`Self::swept`]. This
+    /// relies on `SWEPT` directly following `COMPACTED`.
     #[must_use]
     pub fn all_upkeep() -> std::ops::Range<Self> {
         Self::compacted()..Self(vec![SWEPT + 1])

@@ -8,7 +8,7 @@
 //!
 //! Invariant: an item sees the earlier items of its batch as if they were in the tables already.
 
-use super::{Change, Indexer, Lookup, authored, is_placeholder};
+use super::{Change, Indexer, Lookup, authored, is_placeholder, replies};
 use crate::{
     fault::Fault,
     hash::{Map, Set, map, set},
@@ -29,6 +29,8 @@ pub(super) struct Planner<'a> {
     /// The rows of this batch's messages and amendments, by message id. `None` unless the batch contains a
     /// recall or a blank item, which need them.
     pub messages: Option<Map<MessageId, Vec<Row>>>,
+    /// Whether the store keeps the rows of replies. `None` until the batch has a reply.
+    pub indexes_replies: Option<bool>,
     /// The facts that this batch has set.
     facts: Map<FactKey, Fact>,
     /// The messages that this batch has recalled.
@@ -41,7 +43,15 @@ impl<'a> Planner<'a> {
     pub fn new<'i>(tables: &'a dyn Lookup, mut items: impl ExactSizeIterator<Item = &'i Arc<Item>>) -> Self {
         let changes = Vec::with_capacity(items.len() * CHANGES_PER_ITEM);
         let has_recall = items.any(|item| matches!(item.body, Body::Recall(_)) || item.is_blank());
-        Self { tables, changes, messages: has_recall.then(map), facts: map(), recalled: set(), marks: map() }
+        Self {
+            tables,
+            changes,
+            messages: has_recall.then(map),
+            indexes_replies: None,
+            facts: map(),
+            recalled: set(),
+            marks: map(),
+        }
     }
 
     /// Whether an item is a message or an amendment that arrives after the recall.
@@ -140,6 +150,7 @@ impl<'a> Planner<'a> {
             Body::Unreadable => self.changes.push(Change::Note(Note::unreadable(seq), Some(seq))),
         }
 
+        self.reply(seq, item)?;
         self.changes.extend(authored::row(seq, item).filter(|_| !indexer.has(Fault::ForgetAuthors)));
         self.changes.push(Change::Log(seq, item.clone()));
         Ok(())
@@ -304,6 +315,7 @@ impl<'a> Planner<'a> {
     pub fn blank_stored(&mut self, row: Row, marks: RecalledAs) -> Result<Option<Arc<Item>>> {
         let Some(item) = self.stored(row.seq)? else { return Ok(None) };
 
+        self.changes.extend(replies::deletion(row.seq, &item));
         self.changes.push(Change::Log(row.seq, item.blanked_as(marks)));
         let flags = row.flags.with(Flags::RECALLED, true);
         self.changes.push(Change::History(row.message, Row { flags, ..row }));
