@@ -18,6 +18,7 @@ const ARGUMENTS = {
   cid: [isText, "the `cid` of one of the user's own messages"],
   id: [isText, "the `id` of one of the user's own messages"],
   message: [(value) => isText(value?.id) && isText(value.target) && Number.isInteger(value.kind), 'a message with `kind`, `target` and `id`'],
+  answer: [(value) => isText(value?.button) ? !value.values : typeof value?.values === 'object' && value.values !== null, 'either {button} or {values}'],
   emoji: [isText, 'a string, such as "👍"'],
   name: [isText, 'a string'],
   users: [isList, 'a list of user ids, such as ["bo"]'],

@@ -5,6 +5,7 @@
 
 import style from '../styles/conversation.css';
 import { adoptSheet } from '../view/sheets.js';
+import { cards } from './cards.js';
 
 /**
  * `start` runs when `views.thread` and `views.composer` exist. With a snapshot, there is no session yet.
@@ -16,6 +17,7 @@ import { adoptSheet } from '../view/sheets.js';
 /** Each function states the members of the chat that it uses. @type {((needs: import('./assembly.js').Page) => ThreadFeature)[]} */
 const THREAD_FEATURES = [
   // One feature a line, in the order of their menu entries and additions.
+  cards,
 ];
 
 /**

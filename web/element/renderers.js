@@ -5,6 +5,7 @@
  * apply to them.
  */
 
+import { cardOf } from '../../sdk/js/host/content.js';
 import { classOf } from '../model/classes.js';
 import { h } from '../view/dom.js';
 
@@ -61,7 +62,7 @@ export class Renderers {
 
   /** @param {Message} m */
   draws(m) {
-    return !m.recalled && !classOf(m)?.hasState && Object.hasOwn(this.#table, m.type);
+    return !m.recalled && !classOf(m)?.hasState && !cardOf(m) && Object.hasOwn(this.#table, m.type);
   }
 
   /** What a renderer can show of a message, as a value; '' if it has none. @param {Message & {expansion?: object}} m */

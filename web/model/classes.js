@@ -5,6 +5,7 @@
  * of a row's result names the body that draws it (view/thread/bodies.js).
  */
 
+import { cardOf } from '../../sdk/js/host/content.js';
 import { isCrossed, recordLine } from './calls.js';
 import {
   address,
@@ -108,7 +109,12 @@ function words(fields, isStreamed) {
 }
 
 /** @param {ReturnType<typeof textMessage>} fields @param {Message} m */
-const showText = (fields, m) => words(fields, m.streamed === true || m.unfinished === true);
+function showText(fields, m) {
+  // The content of a card also lists its buttons, for clients that cannot draw them.
+  const own = cardOf(m)?.text;
+  const content = own && typeof own === 'string' ? own : fields.content;
+  return words({ ...fields, content }, m.streamed === true || m.unfinished === true);
+}
 
 /** JSON in `data` is for the application. @param {ReturnType<typeof readNotice>} c @param {Message} m */
 const showOwnNotice = (c, m) => plainNotice(m, c.message || (embeddedObject(c.data) ? '' : c.data));

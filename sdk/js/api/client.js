@@ -7,6 +7,7 @@
  */
 
 import { check } from '../arguments.js';
+import { answerTo } from '../cards.js';
 import { Contacts } from './contacts.js';
 import { Files } from './files.js';
 import { Emitter } from '../events.js';
@@ -299,6 +300,19 @@ export class Client extends Emitter {
       if (value !== undefined) frame[name] = value;
     }
     return this.#driver.send(frame, message);
+  }
+
+  /**
+   * Answers a card of the back end. The answer is a message, and is sent like any other.
+   *
+   * @param {Message} message with the card
+   * @param {import('../cards.js').CardChoice} answer
+   * @returns {Promise<Message>} rejects with `card_closed` if the back end has closed the card
+   */
+  async answer(message, answer) {
+    check({ message, answer });
+    const { kind, target } = message;
+    return this.send({ kind, target, type: 'RC:TxtMsg', content: answerTo(message, answer) });
   }
 
   /**

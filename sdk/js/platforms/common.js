@@ -1,6 +1,7 @@
 /** What the entry point of each platform exports besides its client. */
 
 export { applyAmendment } from '../amendments.js';
+export { answerOf, cardOf } from '../cards.js';
 export { HongyanError } from '../errors.js';
 export { VERSION } from '../link.js';
 export { readNotification } from '../push/notification.js';
@@ -20,6 +21,8 @@ export { AbortController } from './globals.js';
 /** @typedef {import('../hongyan.js').Profile} Profile */
 /** @typedef {import('../hongyan.js').MessageQuery} MessageQuery */
 /** @typedef {import('../hongyan.js').PushNotification} PushNotification */
+/** @typedef {import('../hongyan.js').MessageCard} MessageCard */
+/** @typedef {import('../hongyan.js').CardAnswer} CardAnswer */
 /** @typedef {import('../hongyan.js').Card} Card */
 /** @typedef {import('../hongyan.js').CardChanges} CardChanges */
 /** @typedef {import('../hongyan.js').Contact} Contact */

@@ -5,6 +5,7 @@
  * that a new mark, a reaction or more of a streamed text leaves the focus, the selection and a playing sound alone.
  */
 
+import { cardOf } from '../../../sdk/js/host/content.js';
 import { clock, fullTime } from '../../format.js';
 import { fill, h } from '../dom.js';
 import { drawer } from '../draw.js';
@@ -71,7 +72,7 @@ export function bubbleValues(row, scene) {
 /** @param {Bubble} row */
 function metaValues({ item, progress }) {
   const ending = item.content?.interrupted === true ? 'message.interrupted' : '';
-  return { label: item.edited ? 'message.edited' : ending, time: item.time, progress };
+  return { label: item.edited && !cardOf(item) ? 'message.edited' : ending, time: item.time, progress };
 }
 
 /** @param {import('../ui.js').Ui} ui @param {ReturnType<typeof metaValues>} values */

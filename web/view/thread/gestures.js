@@ -7,6 +7,8 @@ import { forward } from '../direction.js';
 /** The row follows the finger from `START_DISTANCE` on. Releasing it at `REPLY_DISTANCE` replies. Both are px. */
 const START_DISTANCE = 12;
 const REPLY_DISTANCE = 56;
+/** The parts of a row that have their own use for a double click. */
+const CONTENT = '.bubble, .addition, button';
 
 /** The element around the target of an event. @param {Event} e @param {string} selector */
 const closest = (e, selector) =>
@@ -24,15 +26,20 @@ export function replyGestures(rows, reply) {
     swipe = null;
   };
 
+  // The first click can remove its button, or move the rows.
+  let hasBegunOnContent = false;
+  rows.addEventListener('mousedown', (e) => {
+    if (e.detail === 1) hasBegunOnContent = closest(e, CONTENT) !== null;
+  });
   rows.addEventListener('dblclick', (e) => {
     const row = closest(e, '.message');
-    if (row && !closest(e, '.bubble, button')) reply(row);
+    if (row && !hasBegunOnContent && !closest(e, CONTENT)) reply(row);
   });
 
   rows.addEventListener('pointerdown', (e) => {
     end();
     const row = closest(e, '.message');
-    if (row && e.pointerType === 'touch' && e.isPrimary && !closest(e, 'pre, .table'))
+    if (row && e.pointerType === 'touch' && e.isPrimary && !closest(e, 'pre, .table, form'))
       swipe = { row, x: e.clientX, y: e.clientY, distance: 0 };
   });
   rows.addEventListener('pointermove', (e) => {

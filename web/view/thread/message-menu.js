@@ -2,6 +2,7 @@
  * The menu of a message. That of an album is about all its photos, and what needs one message takes the first.
  */
 
+import { answerOf } from '../../../sdk/js/host/content.js';
 import { itemsOf } from '../../model/albums.js';
 import { classOf } from '../../model/classes.js';
 import { describe } from '../../model/content.js';
@@ -102,7 +103,8 @@ function* entries(ui, row, actions) {
   const canAmend = !isInRoom && actions.canWrite();
   const canEdit =
     canAmend && canChange && item.origin !== 'server' && canRepeat(item) && !hasLongFraction(item.content);
-  if (what.as === 'text' && canEdit && ui.has('edit')) yield entry('message.edit', 'compose', actions.edit);
+  if (what.as === 'text' && canEdit && !answerOf(item) && ui.has('edit'))
+    yield entry('message.edit', 'compose', actions.edit);
 
   const pinned = items.filter((one) => actions.pinning(one) === 'unpin');
   const pinning = actions.pinning(pinned[0] ?? item);

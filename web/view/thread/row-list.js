@@ -92,9 +92,12 @@ export class DrawnRow {
     this.#li = li;
     if (!old || old === li) return size;
 
-    const hadFocus = old.contains(this.ui.focused);
+    const { focused } = this.ui;
     old.replaceWith(li);
-    if (hadFocus) li.focus({ preventScroll: true });
+    if (!focused || !old.contains(focused)) return size;
+
+    const successor = li.querySelector(`[data-focus="${CSS.escape(focused.getAttribute('data-focus') ?? '')}"]`);
+    (successor instanceof HTMLElement ? successor : li).focus({ preventScroll: true });
     return size;
   }
 

@@ -1,0 +1,55 @@
+/** Reads the *cards* of the back end, which are texts with buttons or a form, and the users' *answers* to them. Pure. */
+
+/**
+ * @typedef {{id: string, label: string, style?: 'primary' | 'danger'} | {label: string, link: string}} CardButton
+ *
+ * @typedef {object} CardField
+ * @property {string} id
+ * @property {string} label
+ * @property {'text' | 'multiline' | 'email' | 'phone' | 'number' | 'date' | 'choice'} type
+ * @property {string[]} [options] of a `choice`
+ * @property {boolean} [required]
+ *
+ * @typedef {object} MessageCard
+ * @property {string} text without the labels, which the message's `content` adds
+ * @property {string} [picture] its address
+ * @property {CardButton[]} [buttons]
+ * @property {{id: string, label: string}[]} [quickReplies]
+ * @property {{fields: CardField[], submit?: string}} [form]
+ * @property {string[]} [for] the only users who may answer
+ * @property {string} [data] for the back end
+ * @property {boolean} [closed] it takes no more answers
+ * @property {string} [note] says why it is closed
+ *
+ * @typedef {{button: string} | {values: Record<string, string>}} CardChoice the id of a button or a quick reply, or the
+ *   values of the form by the ids of their fields
+ * @typedef {{card: string, button?: string, values?: Record<string, string>, data?: string}} CardAnswer `card`: the id
+ *   of its message
+ * @typedef {Pick<import('./message.js').Message, 'type' | 'content' | 'origin' | 'recalled'>} Readable
+ */
+
+/** @param {Readable} message @param {string} name */
+function fieldOf({ type, content, recalled }, name) {
+  const value = content?.[name];
+  const isText = type === 'RC:TxtMsg' || type === 'RC:ReferenceMsg';
+  return value && isText && !recalled && typeof value === 'object' && !Array.isArray(value) ? value : null;
+}
+
+/** Only the back end sends cards, so a user's copy of one is none. @param {Readable} message @returns {MessageCard | null} */
+export const cardOf = (message) => (message.origin === 'server' ? fieldOf(message, 'hy:card') : null);
+
+/** @param {Readable} message @returns {CardAnswer | null} */
+export const answerOf = (message) => fieldOf(message, 'hy:answer');
+
+/**
+ * The content of an answer. Its words are shown until the node has replaced them with its own.
+ * @param {Readable & {id: string}} message the card
+ * @param {{button?: string, values?: Record<string, string>}} choice
+ */
+export function answerTo(message, { button, values }) {
+  const { buttons, quickReplies, form } = cardOf(message) ?? {};
+  const chosen = [buttons, quickReplies].flat().find((one) => one && 'id' in one && one.id === button);
+  const filled = form?.fields?.filter(({ id }) => values?.[id]) ?? [];
+  const words = chosen?.label ?? filled.map(({ id, label }) => `${label}: ${values?.[id]}`).join('\n');
+  return { content: words, 'hy:answer': { card: message.id, button, values } };
+}
