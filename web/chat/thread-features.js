@@ -5,6 +5,7 @@
 
 import style from '../styles/conversation.css';
 import { adoptSheet } from '../view/sheets.js';
+import { siteServices } from './site-services.js';
 import { cards } from './cards.js';
 
 /**
@@ -18,6 +19,7 @@ import { cards } from './cards.js';
 const THREAD_FEATURES = [
   // One feature a line, in the order of their menu entries and additions.
   cards,
+  siteServices,
 ];
 
 /**

@@ -36,6 +36,10 @@ export class Additions extends Base {
   #subject = null;
   /** @type {((conversation: Address) => unknown) | null} */
   #prepare = null;
+  /** @type {import('./types.js').GetTranslation | null} */
+  #getTranslation = null;
+  /** @type {import('./types.js').GetTranscript | null} */
+  #getTranscript = null;
   /** @type {Actions | null} */
   #actions = null;
   /** @type {import('./types.js').OwnTexts | null} */
@@ -81,7 +85,27 @@ export class Additions extends Base {
     this.#changed();
   }
 
-  /** The site's own entries in the menus of messages and conversations. */
+  /** The page's function that translates a message. With it, the menu of a message offers that. */
+  get getTranslation() {
+    return this.#getTranslation;
+  }
+
+  set getTranslation(callback) {
+    this.#getTranslation = callback ?? null;
+    this.#changed();
+  }
+
+  /** The page's function that returns the words of a voice message. With it, the menu of a message offers that. */
+  get getTranscript() {
+    return this.#getTranscript;
+  }
+
+  set getTranscript(callback) {
+    this.#getTranscript = callback ?? null;
+    this.#changed();
+  }
+
+  /** The site's own entries in the menus of messages and conversations, and beside the text field. */
   get actions() {
     return this.#actions;
   }

@@ -1,5 +1,5 @@
 /**
- * Calls the site's functions `getToken`, `getUsers` and `prepare`.
+ * Calls the site's functions `getToken`, `getUsers`, `getTranslation`, `getTranscript` and `prepare`.
  *
  * Each can return its result, a `Response` with the result as text or JSON, or a promise of either. Of `prepare`, only
  * the success matters. An error names the function, and describes what it has returned. It never quotes that text,
@@ -117,6 +117,18 @@ export function askUsers(getUsers) {
     const wrong = list.findIndex((user) => (user?.id ?? '') === '');
     if (wrong >= 0) throw new Error(`its list has ${describe(list[wrong])}, but each user needs an id`);
     return list;
+  });
+}
+
+/** @param {() => unknown} getText @returns {Promise<string>} */
+export function askText(getText) {
+  return call(getText, async (result) => {
+    const body = isResponse(result) ? await result.text() : result;
+    // A sentence can begin like JSON.
+    const content = await contentOf(body).catch(() => body);
+    const text = memberOrWhole(content, 'text');
+    if (typeof text === 'string' && text.trim() && !/^\s*<(!doctype|html)/iu.test(text)) return text.trim();
+    throw wrongResult(content, 'text', 'a text');
   });
 }
 

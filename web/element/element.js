@@ -347,6 +347,18 @@ export class HongyanChat extends Additions {
     return /** @type {Promise<any>} */ (chat.send(key, typed));
   }
 
+  /** Inserts a text into the text field of the open conversation, at the cursor. @param {string} text */
+  async insert(text) {
+    if (typeof text !== 'string') throw new TypeError('the text must be a string');
+    const { page } = await this.#chat();
+    await page.panes.need('conversation');
+    if (!page.store.open) throw new TypeError('no conversation is open');
+
+    page.drawing.flush(); // the field may still have the draft of the previous conversation
+    page.views.composer?.insert(text);
+    page.views.composer?.focus();
+  }
+
   /**
    * Shows the preview of a hosted group, from which the user can join it, and opens a floating chat.
    * @param {string} link a text with the link

@@ -28,6 +28,7 @@ import { warn } from './warn.js';
 
 /**
  * @typedef {HTMLElement & {renderers: Record<string, import('./types.js').Renderer>, getUsers: Function | null,
+ *   getTranslation: unknown, getTranscript: unknown,
  *   subject: unknown, prepare: unknown, actions: unknown, push: import('./types.js').Push | null,
  *   open(address?: import('./types.js').Address): Promise<void>}} ChatElement
  *
@@ -166,13 +167,16 @@ export class Interface {
     const element = this.#element;
     page.store.people.propose(this.#site.proposal(only, element));
 
-    const { message, conversation } = this.#site.actions(element.actions);
+    const { message, conversation, composer } = this.#site.actions(element.actions);
     ui.site.greeting = element.getAttribute('greeting') ?? '';
     this.#site.checkChoices(element);
     ui.site.isCompact = element.getAttribute('layout') === 'compact';
     ui.site.messageActions = (item) =>
       menuEntries(message, [{ ...item }, addressOf(keyOf(item.kind, item.target))], ui);
     ui.site.conversationActions = (key) => menuEntries(conversation, [addressOf(key)], ui);
+    ui.site.composerActions = (key) => menuEntries(composer, [addressOf(key)], ui);
+    ui.site.translate = this.#site.textService('getTranslation', element.getTranslation);
+    ui.site.transcribe = this.#site.textService('getTranscript', element.getTranscript);
     ui.site.title = element.getAttribute('chat-title')?.trim() ?? '';
     ui.site.picture = this.#site.picture(element.getAttribute('chat-picture'));
     ui.site.personClicked = (user, key) => this.#personClicked(user, key);

@@ -3,6 +3,7 @@
  * element.
  */
 
+import { Portals } from './react-portals.js';
 import { dashed, PROPERTIES } from './values.js';
 
 /**
@@ -11,7 +12,8 @@ import { dashed, PROPERTIES } from './values.js';
  * @typedef {import('./types.js').Events} Events
  * @typedef {Pick<Attributes, 'url' | 'disable'> & Partial<Pick<HongyanChat, 'token' | 'getToken'
  *   | 'getUsers' | 'push' | 'visible' | 'offlineUser'>>} LoginProps
- * @typedef {Partial<import('./types.js').Properties>} Properties
+ * @typedef {Record<string, import('./react-portals.js').ReactRenderer>} Renderers
+ * @typedef {Partial<Omit<import('./types.js').Properties, 'renderers'> & {renderers: Renderers}>} Properties
  * @typedef {{[K in keyof Events as `on${Capitalize<K>}`]?: (event: CustomEvent<Events[K]>) => void}} Listeners
  * @typedef {{chatTitle?: string, chatPicture?: string, roomTitle?: string, joinUrl?: string}} CamelCased
  * @typedef {import('react').CSSProperties & {[variable: `--${string}`]: string | number | undefined}} Style
@@ -30,6 +32,7 @@ export class PropWriter {
   #props = {};
   /** The props for which the element has a listener. @type {Set<string>} */
   #listeners = new Set();
+  portals = new Portals();
   element = /** @type {HongyanChat} */ (document.createElement('hongyan-chat'));
 
   /**
@@ -42,7 +45,8 @@ export class PropWriter {
 
     for (const name of changes(old, props)) {
       if (LASTING.includes(name) && props[name] === undefined) continue;
-      if (Object.hasOwn(PROPERTIES, name)) Reflect.set(this.element, name, props[name] ?? null);
+      if (name === 'renderers') this.element.renderers = this.portals.adapt(props[name] ?? {});
+      else if (Object.hasOwn(PROPERTIES, name)) Reflect.set(this.element, name, props[name] ?? null);
       else if (/^on[A-Z]/u.test(name)) this.#listen(name);
       else if (name === 'style') this.#writeStyle(old.style ?? {}, props.style ?? {});
       else this.#writeAttribute(name === 'className' ? 'class' : dashed(name), props[name] ?? false);

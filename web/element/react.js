@@ -21,6 +21,7 @@ import { createPortal } from 'react-dom';
 import './element.js';
 import { Pool } from './react-pool.js';
 import { PropWriter } from './react-props.js';
+import { Drawings } from './react-renderers.js';
 
 /**
  * @typedef {import('./element.js').HongyanChat} HongyanChat
@@ -103,7 +104,7 @@ export const Chat = forwardRef(
     const shared = useContext(SharedContext);
     const writerRef = useWriterRef(shared, props);
     const place = useRef(/** @type {HTMLElement | null} */ (null));
-    const [slotHost, setSlotHost] = useState(/** @type {HongyanChat | null} */ (null));
+    const [writer, setWriter] = useState(/** @type {PropWriter | null} */ (null));
 
     useDomEffect(() => {
       const { element } = writerRef.current;
@@ -112,11 +113,12 @@ export const Chat = forwardRef(
       const disable = [shared?.login.disable, props.disable].join(' ').trim() || undefined;
       writerRef.current.write({ ...shared?.login, ...props, count, disable });
       if (element.parentNode !== place.current) place.current?.append(element);
-      setSlotHost(element);
+      setWriter(writerRef.current);
     });
     useImperativeHandle(ref, () => writerRef.current.element, []);
 
-    const slots = slotHost && createPortal(children, slotHost);
-    return createElement('div', { ref: place, style: { display: 'contents' } }, slots);
+    const slots = writer && createPortal(children, writer.element);
+    const drawings = writer && createElement(Drawings, { portals: writer.portals, renderers: props.renderers });
+    return createElement('div', { ref: place, style: { display: 'contents' } }, slots, drawings);
   },
 );

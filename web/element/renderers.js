@@ -17,7 +17,7 @@ const SLOT = 'hongyan-message-';
 export class Renderers {
   /** @type {Record<string, import('./types.js').Renderer>} */
   #table = {};
-  /** The children of the element, by their slots. @type {Map<HTMLSlotElement, HTMLElement>} */
+  /** The children of the element, by their slots. @type {Map<HTMLSlotElement, {child: HTMLElement, removed(): void}>} */
   #children = new Map();
   #count = 0;
 
@@ -34,8 +34,8 @@ export class Renderers {
 
     // Libraries that update a page from new HTML remove the children, so put them back.
     const keeper = new MutationObserver(() => {
-      const removed = [...this.#children.values()].filter((child) => child.parentNode !== element);
-      element.append(...removed);
+      const removed = [...this.#children.values()].filter(({ child }) => child.parentNode !== element);
+      element.append(...removed.map(({ child }) => child));
     });
     keeper.observe(element, { childList: true });
 
@@ -53,10 +53,15 @@ export class Renderers {
 
   /** @param {(slot: HTMLSlotElement) => boolean} isGone */
   #remove(isGone) {
-    for (const [slot, child] of this.#children) {
+    for (const [slot, { child, removed }] of this.#children) {
       if (!isGone(slot)) continue;
       this.#children.delete(slot);
       child.remove();
+      try {
+        removed();
+      } catch (error) {
+        console.error(error);
+      }
     }
   }
 
@@ -79,7 +84,10 @@ export class Renderers {
     const name = `${SLOT}${this.#count}`;
     const slot = h('slot', { name });
     const child = h('div', { slot: name }, node);
-    this.#children.set(slot, child);
+    // The table and the message can change before the node is removed.
+    const renderer = this.#table[m.type];
+    const message = { ...m };
+    this.#children.set(slot, { child, removed: () => renderer.removed?.(node, message) });
     this.element.append(child);
     return slot;
   }

@@ -8,7 +8,7 @@
 import { KIND, parseKey } from '../model/conversation.js';
 import { beginning } from '../model/fields.js';
 import { addressOf } from './address.js';
-import { askUsers, callbackError, runCallback, isResponse } from './callbacks.js';
+import { askText, askUsers, callbackError, runCallback, isResponse } from './callbacks.js';
 import { dashed, readValue } from './values.js';
 import { warn } from './warn.js';
 
@@ -136,8 +136,25 @@ export class Site {
     };
   }
 
-  /** @param {unknown} actions the property @returns {{message: Action[], conversation: Action[]}} */
+  /**
+   * @param {'getTranslation' | 'getTranscript'} name
+   * @param {unknown} value of that property
+   * @returns {((request: object) => Promise<string>) | null} warns of a failure, and rejects
+   */
+  textService(name, value) {
+    const callback = readValue(name, value || null, this.#reject);
+    if (!callback) return null;
+
+    return (request) =>
+      askText(() => callback(request)).catch((cause) => {
+        const error = callbackError(name, 'text_failed', cause);
+        warn(error.code, error.message);
+        throw error;
+      });
+  }
+
+  /** @param {unknown} actions the property @returns {Record<'message' | 'conversation' | 'composer', Action[]>} */
   actions(actions) {
-    return { message: [], conversation: [], ...readValue('actions', actions, this.#reject) };
+    return { message: [], conversation: [], composer: [], ...readValue('actions', actions, this.#reject) };
   }
 }

@@ -34,7 +34,7 @@
  * The properties that are no attributes.
  *
  * @typedef {Pick<import('./element.js').HongyanChat, 'getToken' | 'getUsers' | 'renderers' | 'subject' | 'prepare'
- *   | 'actions' | 'texts' | 'visible' | 'offlineUser' | 'push'>} Properties
+ *   | 'actions' | 'texts' | 'visible' | 'offlineUser' | 'push' | 'getTranslation' | 'getTranscript'>} Properties
  */
 
 /**
@@ -47,6 +47,18 @@
 /** @typedef {() => Result<string | {token: string}>} GetToken */
 
 /** @typedef {(ids: string[]) => Result<User[] | {users: User[]}>} GetUsers */
+
+/**
+ * Translates the words of a message into the chat's language.
+ *
+ * @typedef {(request: {text: string, language: string, message: Message}) => Result<string | {text: string}>} GetTranslation
+ */
+
+/**
+ * Returns the words of a voice message. `url` is the link of a file on the node, or a `data:` URL.
+ *
+ * @typedef {(request: {url: string, language: string, message: Message}) => Result<string | {text: string}>} GetTranscript
+ */
 
 /**
  * Texts by their keys. A text is a string, or its forms by the categories of `Intl.PluralRules`.
@@ -63,6 +75,7 @@
  * @property {(message: Message) => Node | string | null} render null: the chat draws it
  * @property {(message: Message) => string} [preview] returns a one-line summary for the list of chats, quotes and
  *   notifications
+ * @property {(node: Node | string, message: Message) => void} [removed] what `render` has returned has left the page
  */
 
 /**
@@ -76,7 +89,7 @@
  */
 
 /**
- * The site's own entry in the menu of a conversation.
+ * The site's own entry in the menu of a conversation, or beside its text field.
  *
  * @typedef {object} ConversationAction
  * @property {string} label
@@ -84,7 +97,7 @@
  * @property {(conversation: Address) => unknown} [shows] returns whether the menu has the entry; default: always
  */
 
-/** @typedef {{message?: MessageAction[], conversation?: ConversationAction[]}} Actions */
+/** @typedef {{message?: MessageAction[], conversation?: ConversationAction[], composer?: ConversationAction[]}} Actions */
 
 /**
  * How the device gets notifications: with Web Push, or as a native app.

@@ -125,6 +125,8 @@ export const PROPERTIES = {
   getToken: callback('a function, such as () => fetch(…)'),
   getUsers: callback(),
   prepare: callback(),
+  getTranslation: callback(),
+  getTranscript: callback(),
   visible: boolean,
   token: trimmed(rule('a string. For a promise or a function, use getToken', (value) => typeof value === 'string')),
   offlineUser: orNone(string),
@@ -132,7 +134,7 @@ export const PROPERTIES = {
   renderers: anything,
   texts: object, // language/own-texts.js checks the entries
   subject,
-  actions: partsOf({ message: itemsOf(action), conversation: itemsOf(action) }),
+  actions: partsOf({ message: itemsOf(action), conversation: itemsOf(action), composer: itemsOf(action) }),
 };
 
 const VALUES = { ...ATTRIBUTES, ...PROPERTIES };

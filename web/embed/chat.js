@@ -111,18 +111,20 @@ export class EmbeddedChat {
     for (const side of SIDES) this.#element.style.setProperty(`--inset-${side}`, insets && `${insets[side] ?? 0}px`);
   }
 
-  /** @param {{message?: Entry[], conversation?: Entry[]}} menus */
+  /** @param {{message?: Entry[], conversation?: Entry[], composer?: Entry[]}} menus */
   #setActions(menus) {
     const chosen = (/** @type {object} */ detail) => this.#host.emit('action', detail);
+    const aboutConversation = (/** @type {Entry} */ { id, label }) => ({
+      label,
+      run: (/** @type {object} */ conversation) => chosen({ id, conversation }),
+    });
     this.#element.actions = {
       message: (menus.message ?? []).map(({ id, label }) => ({
         label,
         run: (message, conversation) => chosen({ id, conversation, message }),
       })),
-      conversation: (menus.conversation ?? []).map(({ id, label }) => ({
-        label,
-        run: (conversation) => chosen({ id, conversation }),
-      })),
+      conversation: (menus.conversation ?? []).map(aboutConversation),
+      composer: (menus.composer ?? []).map(aboutConversation),
     };
   }
 

@@ -18,6 +18,7 @@ import {
   quoted,
   reportUnknown,
   rule,
+  string,
   text,
 } from '../element/checks.js';
 import { ATTRIBUTES, PROPERTIES, readValue } from '../element/values.js';
@@ -37,7 +38,7 @@ export const VERSION = 1;
 /** The longest message, in UTF-16 code units. */
 export const MAX_MESSAGE = 1_000_000;
 /** The element's functions that a host can answer. */
-export const FUNCTIONS = ['getToken', 'getUsers', 'prepare'];
+export const FUNCTIONS = ['getToken', 'getUsers', 'getTranslation', 'getTranscript', 'prepare'];
 export const SIDES = ['top', 'right', 'bottom', 'left'];
 
 const MAX_ID = 64;
@@ -133,7 +134,7 @@ const VALUES = {
     (value) => typeof value === 'string' && /^#(?:[\da-f]{3}){1,2}$/iu.test(value),
   ),
   insets: partsOf(each(SIDES, inset)),
-  actions: partsOf({ message: menu, conversation: menu }),
+  actions: partsOf({ message: menu, conversation: menu, composer: menu }),
   handlesPerson: boolean,
   look: anything, // has no effect
 };
@@ -170,6 +171,7 @@ const METHODS = {
   open: tuple(optional(conversation)),
   openNotification: tuple(object),
   send: tuple(outgoing, optional(conversation)),
+  insert: tuple(string),
   join: tuple(sentence),
   back: tuple(),
   logout: tuple(),

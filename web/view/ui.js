@@ -32,6 +32,9 @@ import { Links } from './links.js';
  *   application's entries in the menu of a message
  * @property {(key: string) => {label: string, run(): void}[]} conversationActions its entries in the menu of a
  *   conversation
+ * @property {(key: string) => {label: string, run(): void}[]} composerActions its entries beside the text field
+ * @property {((request: object) => Promise<string>) | null} [translate] calls its `getTranslation`
+ * @property {((request: object) => Promise<string>) | null} [transcribe] calls its `getTranscript`
  */
 
 /** A narrower chat shows one pane at a time, px. The style sheets have the same value. */
@@ -65,6 +68,7 @@ export class Ui extends EventTarget {
     hasPersonButtons: false,
     messageActions: () => [],
     conversationActions: () => [],
+    composerActions: () => [],
   };
   narrow = false;
   /** The server's time, ms. */

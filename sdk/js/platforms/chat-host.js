@@ -10,7 +10,7 @@ import { HongyanError } from '../errors.js';
 import { BRIDGE_VERSION, ChatBridge } from './chat-bridge.js';
 
 /** The props that the page can call. */
-const FUNCTIONS = ['getToken', 'getUsers', 'prepare'];
+const FUNCTIONS = ['getToken', 'getUsers', 'getTranslation', 'getTranscript', 'prepare'];
 /** Other schemes, such as `intent:` and `file:`, would let a link in a message control the phone. */
 const OPENABLE = /^(https?|mailto|tel):/i;
 const FIRST_RETRY_MS = 1000;

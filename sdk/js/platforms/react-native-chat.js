@@ -16,6 +16,7 @@ export { useExpoPush } from './expo-push.js';
  * @typedef {{id: string, name?: string, portrait?: string}} User
  * @typedef {import('../message.js').Message} Message
  * @typedef {{id: string | number, label: string}} MenuEntry
+ * @typedef {string | {text: string}} Words
  * @typedef {{ok: boolean, status: number, text(): Promise<string>}} FetchResponse
  *
  * @typedef {object} NativePush
@@ -37,6 +38,8 @@ export { useExpoPush } from './expo-push.js';
  * @property {string | null} [token]
  * @property {(() => Answer<string | {token: string}>) | null} [getToken] is called whenever the chat needs a token
  * @property {(ids: string[]) => Answer<User[] | {users: User[]}>} [getUsers]
+ * @property {(request: {text: string, language: string, message: Message}) => Answer<Words>} [getTranslation]
+ * @property {(request: {url: string, language: string, message: Message}) => Answer<Words>} [getTranscript]
  * @property {(conversation: Conversation) => unknown} [prepare]
  * @property {NativePush | null} [push] registers this device. Removing it ends the registration
  * @property {object | null} [notification] the notification that the user has tapped last
@@ -55,7 +58,7 @@ export { useExpoPush } from './expo-push.js';
  * @property {'default' | 'all'} [count]
  * @property {string} [lang]
  * @property {string | string[]} [disable]
- * @property {{message?: MenuEntry[], conversation?: MenuEntry[]}} [actions] they cause `onAction`
+ * @property {{message?: MenuEntry[], conversation?: MenuEntry[], composer?: MenuEntry[]}} [actions] they cause `onAction`
  * @property {string} [greeting]
  * @property {string} [chatTitle]
  * @property {string} [chatPicture]
@@ -86,6 +89,7 @@ export { useExpoPush } from './expo-push.js';
  * @typedef {object} ChatHandle the `ref` of a `Chat`
  * @property {(conversation: Conversation) => Promise<void>} open
  * @property {(message: string | object, conversation?: Conversation) => Promise<Message>} send
+ * @property {(text: string) => Promise<void>} insert
  * @property {(link: string) => Promise<void>} join
  * @property {() => Promise<void>} logout ends push and the session, and clears what the device has stored
  * @property {() => void} login uses `token` or `getToken` again after a logout
@@ -149,6 +153,7 @@ function handleOf(host) {
   return {
     open: (conversation) => host.call('open', conversation),
     send: (message, conversation) => host.call('send', message, conversation),
+    insert: (text) => host.call('insert', text),
     join: (link) => host.call('join', link),
     logout: () => host.logout(),
     login: () => host.login(),

@@ -13,6 +13,8 @@ export type {
   Events,
   Feature,
   GetToken,
+  GetTranscript,
+  GetTranslation,
   GetUsers,
   Message,
   MessageAction,

@@ -32,32 +32,14 @@ export function additionValues(row, scene) {
 }
 
 /**
- * @param {Addition} addition
- * @param {ChildNode} end the region precedes it
- * @param {RowContext} context
+ * Gives the focus to the control that has replaced the one with this name, or else to the message.
+ * @param {string} name its `data-focus`
+ * @param {Element | null} region
+ * @param {ChildNode} end a node of the message
  */
-function regionDrawer(addition, end, context) {
-  const { ui } = context;
-  // Keeps the place of the region while that is empty.
-  const mark = new Text();
-  end.before(mark);
-  /** @type {Element | null} */
-  let region = null;
-
-  return drawer(ui, (/** @type {unknown} */ values) => {
-    const focused = region?.contains(ui.focused) ? ui.focused : null;
-    region?.remove();
-    region = values === null ? null : guarded(() => addition.draw(values, context));
-    if (region) {
-      region.classList.add('addition');
-      mark.before(region);
-    }
-    if (!focused) return;
-
-    const name = CSS.escape(focused.getAttribute('data-focus') ?? '');
-    const successor = region?.querySelector(`[data-focus="${name}"]`) ?? mark.parentElement?.closest('li');
-    if (successor instanceof HTMLElement) successor.focus({ preventScroll: true });
-  });
+function handFocusOn(name, region, end) {
+  const successor = region?.querySelector(`[data-focus="${CSS.escape(name)}"]`) ?? end.parentElement?.closest('li');
+  if (successor instanceof HTMLElement) successor.focus({ preventScroll: true });
 }
 
 /**
@@ -66,12 +48,32 @@ function regionDrawer(addition, end, context) {
  * @returns {(values: Values) => void}
  */
 export function additionsDrawer(ends, context) {
+  const { ui } = context;
   const { additions = [] } = context.actions;
+  /** In the order of the additions. @type {(Element | null)[]} */
+  const regions = [];
   /** Most messages never need them. @type {((values: unknown) => void)[] | undefined} */
   let drawers;
 
+  /** @param {number} index @param {unknown} values */
+  function drawRegion(index, values) {
+    const addition = additions[index];
+    const end = ends[addition.place];
+    const focused = regions[index]?.contains(ui.focused) ? ui.focused : null;
+    regions[index]?.remove();
+
+    const region = values === null ? null : guarded(() => addition.draw(values, context));
+    regions[index] = region;
+    if (region) {
+      const next = regions.find((other, i) => other && i > index && additions[i].place === addition.place);
+      region.classList.add('addition');
+      (next ?? end).before(region);
+    }
+    if (focused) handFocusOn(focused.getAttribute('data-focus') ?? '', region, end);
+  }
+
   return (values) => {
-    if (values) drawers ??= additions.map((addition) => regionDrawer(addition, ends[addition.place], context));
+    if (values) drawers ??= additions.map((_, i) => drawer(ui, (/** @type {unknown} */ own) => drawRegion(i, own)));
     drawers?.forEach((draw, i) => draw(values?.[additions[i].name] ?? null));
   };
 }
