@@ -21,6 +21,7 @@ use hongyan_hub::{
     supervisor::{Failures, Supervisor},
 };
 use hongyan_migrate::node::Importer;
+use hongyan_previews::Previews;
 use hongyan_push::Push;
 use hongyan_search::Search;
 use hongyan_signin::{SignIn, SignedOut};
@@ -60,6 +61,8 @@ pub struct Services {
     pub refusals: Arc<Refusals>,
     /// Events for the back ends of apps.
     pub webhooks: Arc<Webhooks>,
+    /// Previews of links.
+    pub previews: Arc<Previews>,
     /// Push notifications.
     pub push: Arc<Push>,
     /// The search for messages.
@@ -89,6 +92,7 @@ impl Services {
         let importer = Importer::new(config, hub, apps, files.clone());
         let search = Search::new(config, hub);
         let voice = Voice::new(config, hub.metrics());
+        let previews = Previews::new(config, hub.metrics());
 
         Ok(Arc::new(Self {
             hub: hub.clone(),
@@ -99,6 +103,7 @@ impl Services {
             importer,
             refusals: Arc::default(),
             webhooks,
+            previews,
             push,
             search,
             sign_in,
@@ -152,6 +157,7 @@ impl Services {
     pub fn features(&self) -> Features {
         Features {
             files: self.files.clone(),
+            previews: self.previews.clone(),
             push: self.push.clone(),
             search: self.search.clone(),
             sign_in: self.sign_in.clone(),

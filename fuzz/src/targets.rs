@@ -53,6 +53,7 @@ pub const TARGETS: &[(&str, Target)] = &[
     ("node_frames", hub::fuzz_chunk),
     ("rong_frames", rongcloud::fuzz),
     ("voice", hongyan_voice::fuzz),
+    ("linked_page", hongyan_previews::fuzz),
     ("migrate", hongyan_migrate::input::fuzz::input),
 ];
 

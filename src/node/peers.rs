@@ -195,4 +195,9 @@ impl PeerLinks for Peers {
         };
         self.mesh.members().into_iter().map(member).collect()
     }
+
+    fn addresses(&self) -> Vec<Arc<str>> {
+        let urls = self.mesh.members().into_iter().map(|member| member.url.clone());
+        urls.chain(self.mesh.known().into_iter().map(|(_, address)| address)).collect()
+    }
 }

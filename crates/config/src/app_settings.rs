@@ -59,6 +59,7 @@ pub static SETTINGS: &[AppSetting] = &[
     setting("rules.daily_uploads", Type::Limit),
     setting("reports", Type::Choice(SWITCH)),
     setting("masks", Type::List),
+    setting("link_previews", Type::Flag),
     setting("profile.name", Type::Flag),
     setting("profile.portrait", Type::Flag),
     setting("contacts.enabled", Type::Choice(SWITCH)),

@@ -42,6 +42,8 @@ pub struct App {
     pub reports: Switch,
     /// What is hidden or refused in the texts of its users.
     pub masks: crate::masks::Masks,
+    /// Whether nodes fetch previews of the links that its users write.
+    pub link_previews: bool,
 }
 
 impl fmt::Debug for App {

@@ -181,7 +181,8 @@ fn set_field(app: &mut App, field: &str, value: Value) -> Result<(), String> {
         ("key" | "secret" | "name", _) => return Err("must be a string in quotes".into()),
 
         ("disabled", Value::Boolean(is_disabled)) => app.disabled = is_disabled,
-        ("disabled", _) => return Err("must be true or false".into()),
+        ("link_previews", Value::Boolean(is_on)) => app.link_previews = is_on,
+        ("disabled" | "link_previews", _) => return Err("must be true or false".into()),
 
         // The message of the decoder would repeat the value, and a URL can contain a secret.
         ("webhooks", Value::String(_)) => {

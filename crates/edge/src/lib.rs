@@ -40,8 +40,8 @@ use hongyan_hub::{
     refusals::Refusals,
 };
 use hongyan_interfaces::{
-    files::FileStore, push::Notifier, search::Searcher, sign_in::SignIns, webhooks::BackEnds,
-    words::WordFilter,
+    files::FileStore, previews::LinkPreviews, push::Notifier, search::Searcher, sign_in::SignIns,
+    webhooks::BackEnds, words::WordFilter,
 };
 use protocol::errors::Code;
 use session::{Client, End, Session, drain, idle, open, rate, registry::SessionRegistry};
@@ -59,6 +59,8 @@ use transport::{http, polling};
 pub struct Features {
     /// For pictures of users, and uploads of the vendor's clients.
     pub files: Arc<dyn FileStore>,
+    /// Previews of links.
+    pub previews: Arc<dyn LinkPreviews>,
     /// Push notifications.
     pub push: Arc<dyn Notifier>,
     /// The search for messages.

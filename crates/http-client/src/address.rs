@@ -46,9 +46,20 @@ const SPECIAL_V4: [([u8; 4], u32); 14] = [
 
 /// Whether `address` is a unicast address of the public internet.
 pub fn is_public(address: IpAddr) -> bool {
-    match address {
+    match reached(address) {
         IpAddr::V4(address) => is_public_v4(address),
         IpAddr::V6(address) => is_public_v6(address),
+    }
+}
+
+/// IPv4-mapped and NAT64 addresses end with the IPv4 address that they reach.
+fn reached(address: IpAddr) -> IpAddr {
+    let IpAddr::V6(long) = address else { return address };
+    match long.segments() {
+        [0, 0, 0, 0, 0, 0xffff, ..] | [0x64, 0xff9b, 0, 0, 0, 0, ..] => {
+            Ipv4Addr::from_bits(long.to_bits() as u32).into()
+        }
+        _ => address,
     }
 }
 
@@ -61,10 +72,6 @@ fn is_public_v4(address: Ipv4Addr) -> bool {
 
 fn is_public_v6(address: Ipv6Addr) -> bool {
     match address.segments() {
-        // IPv4-mapped and NAT64 addresses end with the IPv4 address that they reach.
-        [0, 0, 0, 0, 0, 0xffff, ..] | [0x64, 0xff9b, 0, 0, 0, 0, ..] => {
-            is_public_v4(Ipv4Addr::from_bits(address.to_bits() as u32))
-        }
         // Protocol assignments with Teredo, documentation, and 6to4.
         [0x2001, 0..0x200 | 0xdb8, ..] | [0x3fff, 0..0x1000, ..] | [0x2002, ..] => false,
         // Global unicast is 2000::/3.
@@ -132,9 +139,12 @@ pub fn check_url(url: &Uri, options: &Options) -> Result<(), Forbidden> {
 /// Checks the addresses to which the host of `url` has resolved.
 ///
 /// # Errors
-/// If `url` may reach only public addresses, and any of `addresses` is not public.
+/// If `url` may reach only public addresses, and any of `addresses` is not public, or is refused.
 pub fn check_addresses(url: &Uri, addresses: &[IpAddr], options: &Options) -> Result<(), Forbidden> {
-    if is_restricted(url, options) && !addresses.iter().copied().all(is_public) {
+    let is_refused =
+        |address| options.refused_addresses.iter().any(|refused| reached(*refused) == reached(address));
+    let is_allowed = |address: &IpAddr| is_public(*address) && !is_refused(*address);
+    if is_restricted(url, options) && !addresses.iter().all(is_allowed) {
         return Err(Forbidden::NotPublic);
     }
     Ok(())

@@ -26,7 +26,7 @@ use hyper_util::{
     client::legacy,
     rt::{TokioExecutor, TokioTimer},
 };
-use std::{fmt, io, time::Duration};
+use std::{fmt, io, net::IpAddr, time::Duration};
 
 /// The body of a streamed request.
 pub type Body = BoxBody<Bytes, io::Error>;
@@ -45,6 +45,10 @@ pub struct Options {
     pub public_only: bool,
     /// Exceptions from `public_only`: host names or IP addresses, each with an optional port.
     pub allow_hosts: Vec<String>,
+    /// Addresses that `public_only` refuses although they are public.
+    pub refused_addresses: Vec<IpAddr>,
+    /// Closes each connection after its request. For clients that rarely ask the same host twice.
+    pub closes_connections: bool,
     /// Certificates to trust besides the system's.
     pub extra_roots: Vec<CertificateDer<'static>>,
     /// Obeys `HTTP_PROXY`, `HTTPS_PROXY`, `ALL_PROXY` and `NO_PROXY`. Loopback is always reached directly. If
@@ -124,11 +128,13 @@ impl fmt::Debug for Client {
 impl Client {
     /// Creates a client. This does no I/O and needs no runtime.
     pub fn new(options: Options) -> Self {
+        let max_idle = if options.closes_connections { 0 } else { usize::MAX };
         let connector = Connector::new(options);
         let inner = legacy::Client::builder(TokioExecutor::new())
             .timer(TokioTimer::new())
             .pool_timer(TokioTimer::new())
             .pool_idle_timeout(IDLE_TIMEOUT)
+            .pool_max_idle_per_host(max_idle)
             .http2_keep_alive_interval(PING)
             .http2_keep_alive_timeout(PING)
             .build(connector.clone());

@@ -6,6 +6,7 @@
 
 pub mod broadcasts;
 pub mod files;
+pub mod previews;
 pub mod push;
 pub mod search;
 pub mod sign_in;

@@ -5,6 +5,7 @@
 //! know the field, for notifications and for the search.
 
 pub mod poll;
+pub mod preview;
 
 use crate::model::{Content, json};
 use serde_json::{Value, value::RawValue};

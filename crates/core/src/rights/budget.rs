@@ -182,6 +182,8 @@ pub struct Budget {
     looked_at: People,
     /// The abuse reports that the user has made. `check` and `spend` ignore them.
     pub reports: Daily,
+    /// The previews of links that were fetched for the user. `check` and `spend` ignore them.
+    pub previews: Daily,
 }
 
 impl Budget {
@@ -261,6 +263,7 @@ impl Budget {
         self.sends.busy_until.max(self.typing.busy_until) <= now
             && self.written.sum(now) == 0
             && self.reports.sum(now) == 0
+            && self.previews.sum(now) == 0
             && self.contacted.ends.is_empty()
             && self.looked_at.ends.is_empty()
     }

@@ -33,6 +33,8 @@ pub trait PeerLinks: Send + Sync + 'static {
     fn send(&self, to: NodeId, frame: Bytes) -> bool;
     /// The other nodes of the cluster.
     fn nodes(&self) -> Vec<PeerNode>;
+    /// The URLs and the addresses at which the other nodes are reached.
+    fn addresses(&self) -> Vec<Arc<str>>;
 }
 
 /// Another node.
@@ -79,6 +81,11 @@ impl Peers {
     #[must_use]
     pub fn nodes(&self) -> Vec<PeerNode> {
         self.links.as_ref().map_or_else(Vec::new, |links| links.nodes())
+    }
+
+    /// See [`PeerLinks::addresses`].
+    pub(crate) fn addresses(&self) -> Vec<Arc<str>> {
+        self.links.as_ref().map_or_else(Vec::new, |links| links.addresses())
     }
 
     /// The last report of a node, unless it is outdated.

@@ -60,6 +60,8 @@ pub enum MessageRequest {
     Recall { conversation: Conversation, cid: MessageId, extra: Text, marks: RecallMarks },
     /// Change a message. Without an id, [`Amend::Clear`] applies to all messages so far.
     Amend(Conversation, Option<MessageId>, Amend),
+    /// Fetch the preview of a link that the user is writing in this conversation.
+    Preview(Conversation, Text),
 }
 
 /// A request about a call.
@@ -214,6 +216,7 @@ impl ClientRequest {
             | Self::Rooms(_) => true,
 
             Self::Messages(Message::Send(_) | Message::Recall { .. } | Message::Amend(..))
+            | Self::Messages(Message::Preview(..))
             | Self::Users(User::Block(_) | User::Unblock(_) | User::Blocks | User::IsBlocked(_))
             | Self::Users(User::Names { .. } | User::Find(..) | User::Profile | User::SetProfile(..))
             | Self::Conversations(Chat::History { .. } | Chat::HistoryAt { .. } | Chat::Imported(..))
@@ -280,6 +283,7 @@ fn request(t: &str, frame: &Fields<'_>, max_content: usize) -> Result<ClientRequ
         }
         "hide" => amend(frame, Amend::Hide)?,
         "clear" => amend(frame, Amend::Clear)?,
+        "link_preview" => Messages(MessageRequest::Preview(conversation(frame)?, text("url")?)),
         "piece" => Messages(MessageRequest::Piece {
             seq: frame.get("seq")?,
             text: text("text")?,

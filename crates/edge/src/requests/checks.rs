@@ -224,6 +224,7 @@ async fn ask_back_end(session: &Session, r: u64, message: &mut Outgoing) -> Resu
     let webhooks = &session.edge.features.webhooks;
     let checked = webhooks.before_send(&session.client.user, session.client.address, message).await;
     if checked.is_ok() && message.content != original && message.marks.call.is_none() {
+        super::previews::drop_if_stray(session, r, message);
         session.replaced(r, &message.content, hongyan_interfaces::words::Masked::new());
     }
 

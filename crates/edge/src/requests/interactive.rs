@@ -33,5 +33,5 @@ pub(super) async fn check(
     let Some(fields) = Fields::of(&content) else { return Ok(()) };
 
     let _ = (session, r, writing, fields);
-    Ok(())
+    super::previews::check(session, r, message)
 }

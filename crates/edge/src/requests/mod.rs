@@ -16,6 +16,7 @@ mod groups;
 mod interactive;
 mod messages;
 mod moderation;
+mod previews;
 mod push;
 pub mod rooms;
 mod strangers;

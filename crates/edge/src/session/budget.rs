@@ -8,10 +8,11 @@
 use super::Session;
 use crate::protocol::errors::{ClientError, Code};
 use hongyan_core::{
+    interactive::preview,
     model::{Timestamp, UserKey},
     replica::Refused,
     reports,
-    rights::{Budget, Exhausted, Policy, Rule, Spending},
+    rights::{Budget, Daily, Exhausted, Policy, Rule, Spending},
 };
 use hongyan_http_server::connections::network;
 use parking_lot::Mutex;
@@ -138,17 +139,36 @@ impl Session {
         rights.is_viewer().then(|| rights.policy().for_address().for_storage_only())
     }
 
-    /// Counts a report, unless the user has made too many. The guests at an address count as one user.
+    /// Counts a report, unless the user has made too many.
     pub(crate) fn count_report(&self) -> Result<(), ClientError> {
+        self.count_daily(
+            |budget| &mut budget.reports,
+            reports::MAX_PER_DAY,
+            "reports by one user in 24 hours",
+        )
+    }
+
+    /// Counts the preview of a link, unless the user has asked for too many.
+    pub(crate) fn count_preview(&self) -> Result<(), ClientError> {
+        let what = "previews of links for one user in 24 hours";
+        self.count_daily(|budget| &mut budget.previews, preview::MAX_PER_DAY, what)
+    }
+
+    /// Adds one to a daily count that is below `max`. The guests at an address count as one user.
+    fn count_daily(
+        &self,
+        count: fn(&mut Budget) -> &mut Daily,
+        max: u64,
+        what: &'static str,
+    ) -> Result<(), ClientError> {
         let now = self.edge.steady();
         let shared =
             if self.rights().is_guest() { self.address_budget() } else { self.user_budget().clone() };
 
         let mut budget = shared.lock();
-        let made = &mut budget.reports;
-        if made.sum(now) >= reports::MAX_PER_DAY {
-            let full =
-                Refused::Full { what: "reports by one user in 24 hours", max: reports::MAX_PER_DAY as usize };
+        let made = count(&mut budget);
+        if made.sum(now) >= max {
+            let full = Refused::Full { what, max: max as usize };
             return Err(ClientError::from(&full).retry_after(millis(made.wait(now))));
         }
         made.add(now, 1);

@@ -318,6 +318,12 @@ impl Session {
         self.edge.contact_rules(self.client.user.app()).is_some_and(|rules| rules.friends_only)
     }
 
+    /// Whether the app has previews of links, and all nodes check them.
+    pub(crate) fn has_link_previews(&self) -> bool {
+        let is_on = self.edge.apps.now().get(self.client.user.app()).is_some_and(|app| app.link_previews);
+        is_on && self.edge.hub.level() >= hongyan_core::interactive::preview::LEVEL
+    }
+
     /// The session's user and rights, for the rules about what it may learn of other users. `rooms` are the
     /// chatrooms that it has entered.
     pub(crate) fn observer(&self, rooms: Vec<GroupKey>) -> Observer {

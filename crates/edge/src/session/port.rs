@@ -98,6 +98,7 @@ impl Port for Session {
             nodes: &nodes,
             contacts: contacts.as_ref(),
             has_calls: self.login.calls.is_some() && self.rights().may(Action::Call),
+            has_link_previews: self.has_link_previews(),
             takes_requests: state.first_requests.is_some(),
             rights: self.rights(),
         };

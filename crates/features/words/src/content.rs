@@ -10,7 +10,10 @@
 //! is a message that reports an event, with the details in `data`.
 
 use super::{Cause, Verdict};
-use hongyan_core::model::{ClassTexts, Content};
+use hongyan_core::{
+    interactive::preview,
+    model::{ClassTexts, Content},
+};
 use hongyan_support::json_strings::{self, Found};
 use serde::de::IgnoredAny;
 use std::{cell::LazyCell, convert::Infallible};
@@ -22,8 +25,8 @@ pub(super) enum Part {
     Text,
     /// The name of a file. Masks leave its extension.
     FileName,
-    /// A quote, or the sender's name. The sender has not just written it, so masks hide silently, and never
-    /// refuse.
+    /// A quote, the preview of a link, or the sender's name. The sender has not just written it, so masks hide
+    /// silently, and never refuse.
     Copy,
     /// A click opens it. Only masks apply, because an address contains any word by chance.
     Target,
@@ -34,7 +37,7 @@ pub(super) enum Part {
 impl Part {
     /// The part that a checked value is. `class` and `member` are those of the quoted message in a quote.
     fn of(class: &str, member: &str, value: Found<'_>) -> Self {
-        let is_copy = value.member == "referMsg" || is_sender_name(value);
+        let is_copy = value.member == "referMsg" || is_sender_name(value) || is_of_preview(value);
         match (class, member) {
             ("RC:ImgTextMsg", "url") if is_copy => Self::CopiedTarget,
             ("RC:ImgTextMsg", "url") => Self::Target,
@@ -92,6 +95,10 @@ fn is_text_of_any_quote(value: Found<'_>) -> bool {
 /// Whether a value is the text of a mention. Push notifications show it in every class.
 fn is_mention(value: Found<'_>) -> bool {
     value.member == "mentionedInfo" && value.name == "mentionedContent"
+}
+
+fn is_of_preview(value: Found<'_>) -> bool {
+    value.member == preview::FIELD && preview::TEXTS.contains(&value.inner)
 }
 
 fn is_sender_name(value: Found<'_>) -> bool {
@@ -166,7 +173,7 @@ fn rewrite(
 
         let is_text =
             is_text_of(value_class, member, value) || is_text_of_any_quote(value) || is_sender_name(value);
-        let is_checked = is_mention(value) || (class.starts_with("RC:") && is_text);
+        let is_checked = is_mention(value) || is_of_preview(value) || (class.starts_with("RC:") && is_text);
         if !is_checked {
             return Ok(None);
         }

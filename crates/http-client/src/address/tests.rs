@@ -71,3 +71,17 @@ proptest! {
         prop_assert_eq!(is_public(address.into()), is_public(address.to_ipv6_mapped().into()));
     }
 }
+
+#[test]
+fn a_refused_address_is_refused_in_each_form() {
+    let refused_addresses = vec!["11.0.0.1".parse().unwrap()];
+    let options = Options { public_only: true, refused_addresses, ..Options::default() };
+    let check = |address: &str| {
+        check_addresses(&Uri::from_static("https://a.example/"), &[address.parse().unwrap()], &options)
+    };
+
+    assert_eq!(check("11.0.0.2"), Ok(()));
+    for address in ["11.0.0.1", "::ffff:11.0.0.1", "64:ff9b::11.0.0.1"] {
+        assert_eq!(check(address), Err(Forbidden::NotPublic), "{address}");
+    }
+}

@@ -70,6 +70,8 @@ pub struct App {
     pub policy: Policy,
     /// What is hidden or refused in the texts of its users.
     pub masks: config::masks::Masks,
+    /// Whether nodes fetch previews of the links that its users write.
+    pub link_previews: bool,
 }
 
 impl From<&config::App> for App {
@@ -83,6 +85,7 @@ impl From<&config::App> for App {
             calls: app.calls,
             policy: app.client_policy(),
             masks: app.masks.clone(),
+            link_previews: app.link_previews,
             ..Self::new(&app.key, &app.secret)
         }
     }
@@ -104,6 +107,7 @@ impl App {
             calls: config::calls::Settings::default(),
             policy: Policy::trusted(),
             masks: config::masks::Masks::default(),
+            link_previews: false,
         }
     }
 

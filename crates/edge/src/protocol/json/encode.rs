@@ -175,6 +175,7 @@ fn welcome(out: &mut Vec<u8>, user: &UserKey, start: &Welcome<'_>) {
     if start.has_calls {
         Object::begin(object.key("calls")).number("ring", calls::RING.as_secs()).end();
     }
+    object.flag("link_previews", start.has_link_previews);
     if start.takes_requests {
         object.bool("requests", true);
     }

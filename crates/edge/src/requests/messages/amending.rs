@@ -100,6 +100,7 @@ async fn filter_edit(session: &Session, r: u64, edited: &mut Outgoing) -> Result
     let filtered = edited.content.clone();
     let checked = webhooks.before_send(&session.client.user, session.client.address, edited).await;
     if edited.content != filtered {
+        crate::requests::previews::drop_if_stray(session, r, edited);
         session.replaced(r, &edited.content, Masked::new());
     }
     checked.map_err(|why| checks::refusal(&why))

@@ -5,8 +5,9 @@ mod amending;
 use super::{
     cost::Price,
     fields::{MAX_PUSH, outgoing, supported},
+    previews,
     strangers::GROUP_RECEIPT,
-    tasks::{Converted, start},
+    tasks::{Converted, read, start},
     texts::{Text, Texts},
     topics::{Topic, all, may_read, write},
 };
@@ -41,9 +42,9 @@ impl Topic for MessageRequest {
             Self::Amend(conversation, _, Amend::Reaction(text, true)) if !is_emoji(text) => {
                 all(rights, &[write(conversation), Action::Guarded(Rule::TextReactions)])
             }
-            Self::Recall { conversation, .. } | Self::Amend(conversation, ..) => {
-                rights.check(write(conversation))
-            }
+            Self::Recall { conversation, .. }
+            | Self::Amend(conversation, ..)
+            | Self::Preview(conversation, _) => rights.check(write(conversation)),
         }
     }
 
@@ -53,6 +54,8 @@ impl Topic for MessageRequest {
             Self::Piece { text, .. } => {
                 Price::rate(Cost { is_open_ended: true, ..Cost::default() }).with_bytes(text.len())
             }
+            // It has a daily limit of its own.
+            Self::Preview(..) => Price::default(),
             Self::Recall { extra, .. } => {
                 Price::items(1).with_bytes(extra.len()).seen().protective().despite_backlog()
             }
@@ -76,6 +79,7 @@ impl Topic for MessageRequest {
             Self::Recall { conversation, extra, .. } => {
                 (Some(conversation.clone()), vec![Text::Plain("hongyan:recall", extra)])
             }
+            Self::Preview(..) => Texts::default(),
             Self::Amend(conversation, _, change) => (Some(conversation.clone()), of_amendment(change)),
         }
     }
@@ -89,6 +93,9 @@ impl Topic for MessageRequest {
             Self::Amend(conversation, id, change) => {
                 let amendment = amending::amend(session, supported(conversation)?, id, change)?;
                 amend(session, r, amendment)
+            }
+            Self::Preview(conversation, url) => {
+                read(session, r, previews::answer(session.clone(), supported(conversation)?, url))
             }
             Self::Piece { message, seq, text, whole } => {
                 let piece = amending::piece(session, outgoing(session, message)?, seq, text, whole)?;

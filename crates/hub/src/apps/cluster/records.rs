@@ -111,6 +111,14 @@ impl ClusterApps {
                 .map_err(|refused| anyhow::Error::from(crate::ActionError::from(refused)).context(why))?;
         }
 
+        // An older node would let the texts of previews pass its sensitive words.
+        if stored.app.link_previews {
+            let required = self.hub.require_level(hongyan_core::interactive::preview::LEVEL).await;
+            let why = "link_previews needs release 0.7 on all nodes. Upgrade them, or turn it off";
+            required
+                .map_err(|refused| anyhow::Error::from(crate::ActionError::from(refused)).context(why))?;
+        }
+
         let sealed = self.cipher.seal(key, stored.encode(self.hub.level())?)?;
         self.write_records(key, Some(sealed)).await
     }
