@@ -55,7 +55,13 @@ pub async fn read(
         Direction::After(id) => (None, Some(id)),
     };
     let limit = Some(limit.clamp(1, MAX_COUNT) as u64);
-    let request = ConversationRequest::History { conversation: conversation.clone(), before, after, limit };
+    let request = ConversationRequest::History {
+        conversation: conversation.clone(),
+        before,
+        after,
+        limit,
+        replies: false,
+    };
     let response = link.call(ClientRequest::Conversations(request)).await;
     match response.map_err(|error| Failure::of(&error, conversation.kind))? {
         Response::History(page) => Ok(page),

@@ -111,6 +111,11 @@ impl Node {
             self.store = self.store.share();
         }
         let Ok(state) = self.store.state() else { return };
+        // Each start does one step, so that the indexing of old replies overlaps with all else. Half of the
+        // new stores are like those of an older release, and have no rows of replies at first.
+        if state.seq > 0 || self.id.0.is_multiple_of(2) {
+            let _ = crate::store::index_replies(&self.store);
+        }
         self.ahead = self.ahead.max(self.earliest_start.since(now));
         self.ahead_at_start = self.ahead;
         self.slept = Duration::ZERO;

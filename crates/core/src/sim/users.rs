@@ -12,6 +12,9 @@ use crate::{
 };
 use std::{collections::VecDeque, sync::Arc};
 
+/// A third of the messages are replies to one of this many messages, those that were acknowledged first.
+pub const ROOTS: usize = 3;
+
 /// Every tenth message to a group is directed at one or two of its members.
 fn only(conversation: &Conversation, cid: MessageId) -> Arc<[Arc<str>]> {
     match cid.0 % 20 {
@@ -117,6 +120,9 @@ impl World {
                 }
 
                 let has_mention = unsent.cid.0.is_multiple_of(3);
+                // A message that is sent again can name another root, as long as few are acknowledged.
+                let root =
+                    self.acked.get((unsent.cid.0 / 3) as usize % ROOTS).filter(|_| unsent.cid.0 % 3 == 1);
                 let out = Outgoing {
                     cid: unsent.cid,
                     kind: unsent.conversation.kind,
@@ -124,6 +130,8 @@ impl World {
                     class: "RC:TxtMsg".into(),
                     content: if has_mention {
                         amendments::mentioning("bo", 0)
+                    } else if let Some(root) = root {
+                        Content::trusted(format!(r#"{{"referMsgUid":"{root}"}}"#).into())
                     } else {
                         Content::trusted(format!(r#"{{"content":"{}"}}"#, unsent.cid).into())
                     },

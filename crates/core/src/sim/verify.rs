@@ -7,14 +7,18 @@ use super::{
     amendments, deliveries,
     model::{Log, Messages},
     node::Node,
+    users::ROOTS,
     world::{Failure, World, messages},
 };
 use crate::{
     access::Reader,
     log::{Body, Changes, GroupKey, Item, ItemId},
     model::{Conversation, Kind, Message, MessageId, RecalledAs, Timestamp, UserId, UserKey},
-    read::{Direction, ListRequest, Listed, View, access, conversation_page, history, unread},
-    store::{Seq, Store as _, items_of},
+    read::{
+        Direction, ListRequest, Listed, View, access, conversation_page, history, replies_to, reply_counts,
+        unread,
+    },
+    store::{Seq, Store as _, index_replies, items_of},
 };
 use std::{collections::BTreeSet, sync::Arc};
 
@@ -96,6 +100,8 @@ fn concerns(item: &Item, user: UserId) -> bool {
 
 /// What all users see at a node.
 fn seen_at(world: &World, node: &Node) -> Result<Vec<Seen>, Failure> {
+    while index_replies(&node.store).unwrap() {}
+
     let log = Log::of(node.log());
     let end = node.end();
     let view = View { store: &node.store, end: &end };
@@ -156,6 +162,7 @@ impl Check<'_> {
         let counted = unread(view, of.id(user), reader, &read).unwrap();
         self.count((counted.count, counted.mention), &seen)?;
         self.listed(listed, &seen)?;
+        self.replies(reader, &expected)?;
 
         // If the user's deletion of an imported message has expired, so has the message: its original time
         // counts.
@@ -206,6 +213,36 @@ impl Check<'_> {
                 .map_err(|why| format!("R1: {why}"))?;
         }
         Ok(shown)
+    }
+
+    /// The counts and the pages of replies have the messages of the history that name the root.
+    fn replies(&self, reader: Reader<'_>, expected: &Messages<'_>) -> Result<(), Failure> {
+        let Self { world, view, user, of, .. } = *self;
+        let id = of.id(user);
+        let roots = &world.acked[..ROOTS.min(world.acked.len())];
+        let counts = reply_counts(view, id, reader, roots.iter().copied()).unwrap();
+
+        for root in roots {
+            let content = format!(r#"{{"referMsgUid":"{root}"}}"#);
+            let names_root = |item: &&Arc<Item>| item.content().is_some_and(|own| own.json() == &content);
+            let replies = expected.values().filter(|copies| copies.iter().any(names_root));
+            let replies: Vec<_> = replies.filter_map(|copies| first_complete(copies)).collect();
+
+            let mut shown = Vec::new();
+            let mut next = Some(MessageId(0));
+            while let Some(after) = next {
+                let page =
+                    replies_to(view, id, *root, reader, Direction::After(after), 2, usize::MAX).unwrap();
+                shown.extend(page.messages.iter().map(|item| item.id));
+                next = page.next;
+            }
+
+            let count = counts.get(root).copied().unwrap_or_default();
+            if shown != replies || count != replies.len() {
+                return Err(format!("R5: {root} has {count} replies, {shown:?}, instead of {replies:?}"));
+            }
+        }
+        Ok(())
     }
 
     /// A summary can remember a read mark that has expired, so an expired message may count as read.

@@ -79,15 +79,26 @@ pub enum ConversationRequest {
     /// Mark the messages that `upto` covers as read, or without it, all that this node has. `removed` also
     /// removes the conversation from the list.
     Read { conversation: Conversation, upto: Option<Vector>, newest: Option<MessageId>, removed: bool },
-    /// A page of a history. `before` and `after` exclude each other.
+    /// A page of a history. `before` and `after` exclude each other. `replies` adds the counts of replies.
     History {
         conversation: Conversation,
         before: Option<MessageId>,
         after: Option<MessageId>,
         limit: Option<u64>,
+        replies: bool,
     },
     /// A page of a history before or after a time. A message with exactly this time is not returned.
-    HistoryAt { conversation: Conversation, time: Timestamp, before: bool, limit: Option<u64> },
+    HistoryAt { conversation: Conversation, time: Timestamp, before: bool, limit: Option<u64>, replies: bool },
+    /// A page of the replies to the message `root`.
+    Replies {
+        conversation: Conversation,
+        root: MessageId,
+        before: Option<MessageId>,
+        after: Option<MessageId>,
+        limit: Option<u64>,
+    },
+    /// How many replies these messages have.
+    ReplyCounts(Conversation, Vec<MessageId>),
     /// The imported message that had this id in the other service, as a page.
     Imported(Conversation, Id),
     /// A page of the conversation list. With `preview`, large contents are shortened.
@@ -223,6 +234,7 @@ impl ClientRequest {
             | Self::Conversations(
                 Chat::List { .. } | Chat::Get(..) | Chat::Unread { .. } | Chat::Search(_),
             )
+            | Self::Conversations(Chat::Replies { .. } | Chat::ReplyCounts(..))
             | Self::Conversations(Chat::Read { .. } | Chat::MarkUnread(_))
             | Self::Conversations(Chat::Setting { .. } | Chat::Permission(_))
             | Self::Push(PushRequest::Key | PushRequest::Register(_) | PushRequest::Unregister(_))
@@ -315,6 +327,16 @@ fn request(t: &str, frame: &Fields<'_>, max_content: usize) -> Result<ClientRequ
 
         // History and the list of conversations.
         "history" => Conversations(history(frame)?),
+        "replies" => Conversations(ConversationRequest::Replies {
+            conversation: conversation(frame)?,
+            root: required(frame, "id")?,
+            before: position(frame, "before")?,
+            after: position(frame, "after")?,
+            limit: frame.get("limit")?,
+        }),
+        "reply_counts" => {
+            Conversations(ConversationRequest::ReplyCounts(conversation(frame)?, message_ids(frame, "ids")?))
+        }
         "imported" => Conversations(ConversationRequest::Imported(conversation(frame)?, text("old_id")?)),
         "conversations" => Conversations(ConversationRequest::List {
             before: position(frame, "before")?,
@@ -428,21 +450,30 @@ fn unknown(t: &str) -> ClientError {
 fn history(frame: &Fields<'_>) -> Result<ConversationRequest> {
     let conversation = conversation(frame)?;
     let limit = frame.get("limit")?;
+    let replies = frame.flag("replies", false)?;
     let before: Place = frame.or_default("before")?;
     let after: Place = frame.or_default("after")?;
 
     // A page begins at a time only if exactly one of the two fields is given, as a number.
     Ok(match before.time.or(after.time) {
         Some(time) if before.is_empty() != after.is_empty() => {
-            ConversationRequest::HistoryAt { conversation, time, before: after.is_empty(), limit }
+            ConversationRequest::HistoryAt { conversation, time, before: after.is_empty(), limit, replies }
         }
         _ => ConversationRequest::History {
             conversation,
             before: parse("before", &before)?,
             after: parse("after", &after)?,
             limit,
+            replies,
         },
     })
+}
+
+fn message_ids(frame: &Fields<'_>, name: &str) -> Result<Vec<MessageId>> {
+    let ids: Vec<Id> = frame.get(name)?;
+    ids.iter()
+        .map(|id| id.parse().map_err(|bad| ClientError::field(name, format_args!("has an id that {bad}"))))
+        .collect()
 }
 
 fn amend(frame: &Fields<'_>, change: Amend) -> Result<ClientRequest> {

@@ -7,7 +7,7 @@ use hongyan_core::{
     model::{Content, Conversation, Message, MessageId, Timestamp, UserKey},
     read::{
         Appearance, Attribute, Entry, HistoryPage, ListPage, Listed, Member, Named, NotResumed, Profile,
-        Unread, UsersPage,
+        ReplyCounts, Unread, UsersPage,
     },
     replica::{Answer, Piece, RoomEnd, VisitorNames},
 };
@@ -120,6 +120,19 @@ pub enum Response {
     Fields(serde_json::Value),
     /// To `history`.
     History(HistoryPage),
+    /// To `history` with `replies`.
+    CountedHistory(HistoryPage, ReplyCounts),
+    /// To `reply_counts`.
+    ReplyCounts(ReplyCounts),
+    /// To `replies`.
+    Replies {
+        /// The message that has the replies. `None` if the user does not see it, or it was recalled.
+        root: Option<Arc<Item>>,
+        /// Some of its replies.
+        page: HistoryPage,
+        /// The number of all its replies.
+        count: usize,
+    },
     /// To `conversations`.
     Conversations(ListPage),
     /// To `conversation`.
@@ -195,8 +208,10 @@ impl Response {
         let of_last = |listed: &Listed| listed.last.as_ref().map_or(0, |item| item.weight());
         match self {
             Self::History(HistoryPage { messages, .. })
+            | Self::CountedHistory(HistoryPage { messages, .. }, _)
             | Self::Searched(Found { messages, .. })
             | Self::RoomEntered { messages, .. } => of_all(messages),
+            Self::Replies { root, page, .. } => of_all(root.as_slice()) + of_all(&page.messages),
             Self::Conversations(page) => page.listed.iter().map(of_last).sum(),
             Self::Conversation(listed) => listed.as_ref().map_or(0, of_last),
             _ => 0,

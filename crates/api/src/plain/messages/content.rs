@@ -5,7 +5,10 @@ use hongyan_api_framework::error::ApiError;
 use hongyan_core::{
     files::link_members,
     interactive::poll::{self, Poll},
-    model::{ClassTexts, Content, ContentError, Message, MessageId, json::parse_content},
+    model::{
+        ClassTexts, Content, ContentError, Message, MessageId, ORIGINAL_FIELD, ROOT_FIELD,
+        json::parse_content,
+    },
 };
 use hongyan_interfaces::files::{FileInfo, Picture};
 use hongyan_support::text::shorten;
@@ -100,7 +103,10 @@ impl Standard {
             if is_text { hongyan_plain::message_text(original, &original.content) } else { String::new() };
         quote.insert("content".into(), shorten(&text, QUOTED_LENGTH).into());
 
-        self.members["referMsgUid"] = id.to_string().into();
+        self.members[ORIGINAL_FIELD] = id.to_string().into();
+        if let Some(root) = original.content.root_name() {
+            self.members[ROOT_FIELD] = root.into();
+        }
         self.members["referMsgUserId"] = original.from.id().into();
         self.members["objName"] = if is_text { TEXT } else { &*original.class }.into();
         self.members["referMsg"] = quote.into();

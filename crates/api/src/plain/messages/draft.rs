@@ -34,7 +34,8 @@ parameters! {
         notice: Option<bool> = "notice",
         /// A poll, for a message that has it instead of a text or a file.
         poll: Option<PollField> = "poll",
-        /// The id of a message in the same place, which this one quotes.
+        /// The id of a message in the same place, which this one quotes. If that is a reply too, both are
+        /// replies to the first message of the chain.
         reply_to: Option<StoredUid> = "replyTo",
         /// A class of your own, for a message that has `content` instead of a text or a file.
         class: Option<Class> = "type",

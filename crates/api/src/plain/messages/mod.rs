@@ -52,6 +52,8 @@ call! {
         place: PlaceFields,
         /// Lists what this user sees. Required with `to`. Default: all messages that are for all members.
         from: Option<UserKey> = "from",
+        /// Lists only the replies to the message with this id. They include the replies to these replies.
+        replies_to: Option<StoredUid> = "repliesTo",
         /// `next` of the previous page.
         after: Option<Text<32>> = "after",
         /// Messages per page. Default: 50.
@@ -71,10 +73,20 @@ impl List {
         let limit = self.limit.map_or(DEFAULT_LIMIT, |limit| limit.0 as usize);
         let place = self.place.find(&context, self.from.as_ref()).await?;
 
+        let root = match &self.replies_to {
+            Some(id) => {
+                let root = context.hub.message_id(place.target.app(), Some(place.id), &id.0).await?;
+                Some(root.ok_or_else(|| ApiError::parameter("repliesTo", "is not the id of a message"))?)
+            }
+            None => None,
+        };
+
         let now = context.hub.now();
+        let direction = Direction::Before(before);
         let read = context.hub.read(move |view| {
-            let page = |reader: Reader<'_>| {
-                read::history(view, place.id, reader, Direction::Before(before), limit, PAGE_BYTES)
+            let page = |reader: Reader<'_>| match root {
+                Some(root) => read::replies_to(view, place.id, root, reader, direction, limit, PAGE_BYTES),
+                None => read::history(view, place.id, reader, direction, limit, PAGE_BYTES),
             };
             match &self.from {
                 Some(user) => read::as_reader(view, user, &place.named(), now, page),

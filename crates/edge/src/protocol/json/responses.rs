@@ -6,8 +6,9 @@ use super::{
 };
 use crate::protocol::Response;
 use hongyan_core::{
+    log::Item,
     model::{MessageId, UserKey},
-    read::{Appearance, Attribute, Listed, Profile, roles::Role},
+    read::{Appearance, Attribute, HistoryPage, Listed, Profile, ReplyCounts, roles::Role},
     replica::{Answer, CallAnswer},
 };
 
@@ -62,10 +63,13 @@ pub(super) fn fields(object: &mut Object<'_>, user: &UserKey, response: &Respons
         }
 
         // Messages and conversations.
-        Response::History(page) => {
-            list(object.key("messages"), &page.messages, |out, item| item_message(out, item, user));
-            next(object, page.next);
+        Response::History(page) => history(object, user, page),
+        Response::CountedHistory(page, counts) => {
+            history(object, user, page);
+            reply_counts(object, counts);
         }
+        Response::ReplyCounts(counts) => reply_counts(object, counts),
+        Response::Replies { root, page, count } => replies(object, user, root.as_deref(), page, *count),
         Response::Searched(page) => {
             list(object.key("messages"), &page.messages, |out, item| item_message(out, item, user));
             next(object, page.next);
@@ -161,6 +165,28 @@ pub(super) fn fields(object: &mut Object<'_>, user: &UserKey, response: &Respons
             next(object, page.next.as_ref());
         }
     }
+}
+
+/// Adds the messages of a page, and where the next one begins.
+fn history(object: &mut Object<'_>, user: &UserKey, page: &HistoryPage) {
+    list(object.key("messages"), &page.messages, |out, item| item_message(out, item, user));
+    next(object, page.next);
+}
+
+fn replies(object: &mut Object<'_>, user: &UserKey, root: Option<&Item>, page: &HistoryPage, count: usize) {
+    history(object, user, page);
+    object.number("count", count as u64);
+    if let Some(root) = root {
+        item_message(object.key("root"), root, user);
+    }
+}
+
+fn reply_counts(object: &mut Object<'_>, counts: &ReplyCounts) {
+    let mut by_id = Object::begin(object.key("replies"));
+    for (id, count) in counts {
+        by_id.number(&id.to_string(), *count as u64);
+    }
+    by_id.end();
 }
 
 /// Adds how a group appears to one user.

@@ -2,6 +2,7 @@
 
 mod permission;
 mod reads;
+mod replies;
 mod search;
 mod settings;
 
@@ -42,6 +43,8 @@ impl Topic for ConversationRequest {
             | Self::History { conversation, .. }
             | Self::HistoryAt { conversation, .. }
             | Self::Imported(conversation, _)
+            | Self::Replies { conversation, .. }
+            | Self::ReplyCounts(conversation, _)
             | Self::Get(conversation, _) => may_read(rights, conversation),
             Self::Search(search) => match &search.conversation {
                 Some(within) => may_read(rights, within),
@@ -65,6 +68,8 @@ impl Topic for ConversationRequest {
             Self::History { .. }
             | Self::HistoryAt { .. }
             | Self::Imported(..)
+            | Self::Replies { .. }
+            | Self::ReplyCounts(..)
             | Self::List { .. }
             | Self::Get(..)
             | Self::Unread { .. }
@@ -81,6 +86,8 @@ impl Topic for ConversationRequest {
             | Self::History { .. }
             | Self::HistoryAt { .. }
             | Self::Imported(..)
+            | Self::Replies { .. }
+            | Self::ReplyCounts(..)
             | Self::List { .. }
             | Self::Get(..)
             | Self::Unread { .. }
@@ -99,16 +106,29 @@ impl Topic for ConversationRequest {
                     None => start(session, r, mark_all_read(session.clone(), r, mark)),
                 }
             }
-            Self::History { conversation, before, after, limit } => {
+            Self::History { conversation, before, after, limit, replies } => {
                 let direction = direction(before, after)?;
                 let conversation = supported(conversation)?;
                 let limit = page_size(limit, HISTORY_PAGE)?;
-                read(session, r, reads::history(session.clone(), conversation, direction, limit))
+                read(session, r, reads::history(session.clone(), conversation, direction, limit, replies))
             }
-            Self::HistoryAt { conversation, time, before, limit } => {
+            Self::HistoryAt { conversation, time, before, limit, replies } => {
                 let conversation = supported(conversation)?;
                 let limit = page_size(limit, HISTORY_PAGE)?;
-                read(session, r, reads::history_at(session.clone(), conversation, time, before, limit))
+                read(
+                    session,
+                    r,
+                    reads::history_at(session.clone(), conversation, time, before, limit, replies),
+                )
+            }
+            Self::Replies { conversation, root, before, after, limit } => {
+                let direction = direction(before, after)?;
+                let conversation = supported(conversation)?;
+                let limit = page_size(limit, HISTORY_PAGE)?;
+                read(session, r, replies::page(session.clone(), conversation, root, direction, limit))
+            }
+            Self::ReplyCounts(conversation, ids) => {
+                read(session, r, replies::counts(session.clone(), supported(conversation)?, ids))
             }
             Self::Imported(conversation, old_id) => {
                 read(session, r, reads::imported(session.clone(), supported(conversation)?, old_id))

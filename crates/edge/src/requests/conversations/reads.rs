@@ -6,7 +6,8 @@ use crate::{
     session::{Session, kept::KeptOrder},
 };
 use hongyan_core::{
-    model::{Conversation, MessageId, Timestamp, UserKey},
+    access::Reader,
+    model::{Conversation, ConversationId, MessageId, Timestamp, UserKey},
     read::{self, Direction, HistoryPage, ListRequest, Order, View},
     store::StoreError,
 };
@@ -16,20 +17,48 @@ use tokio_util::task::AbortOnDropHandle;
 /// How long a session keeps the order of its conversation list for the next page.
 const KEEP_ORDER: Duration = Duration::from_secs(10);
 
+/// Runs `answer` with the session's user as the reader of a conversation. Fails if the user may not read it.
+pub(super) async fn as_reader(
+    session: &Arc<Session>,
+    conversation: Conversation,
+    answer: impl FnOnce(View<'_>, ConversationId, Reader<'_>) -> Result<Response, StoreError> + Send + 'static,
+) -> Result {
+    rooms::check_readable(session, &conversation).await?;
+
+    let user = session.client.user.clone();
+    let now = session.hub.now();
+    let response = session.hub.read(move |view| {
+        read::as_reader(view, &user, &conversation, now, |reader| {
+            answer(view, conversation.id(&user), reader)
+        })
+    });
+    response.await?.ok_or_else(not_member)
+}
+
+/// The size at which a page of messages ends, in bytes.
+pub(super) fn page_bytes(session: &Session) -> usize {
+    PAGE_BYTES.min(session.edge.config.limits.outbox)
+}
+
 pub(crate) async fn history(
     session: Arc<Session>,
     conversation: Conversation,
     direction: Direction,
     limit: usize,
+    counts_replies: bool,
 ) -> Result {
-    rooms::check_readable(&session, &conversation).await?;
-    let user = session.client.user.clone();
-    let bytes = PAGE_BYTES.min(session.edge.config.limits.outbox);
-    let now = session.hub.now();
-    let page = session
-        .hub
-        .read(move |view| history_page(view, &user, &conversation, direction, (limit, bytes), now));
-    page.await?.map(Response::History).ok_or_else(not_member)
+    let bytes = page_bytes(&session);
+    let response = as_reader(&session, conversation, move |view, id, reader| {
+        let page = read::history(view, id, reader, direction, limit, bytes)?;
+        if !counts_replies {
+            return Ok(Response::History(page));
+        }
+
+        let messages = page.messages.iter().map(|item| item.concerned().message);
+        let counts = read::reply_counts(view, id, reader, messages)?;
+        Ok(Response::CountedHistory(page, counts))
+    });
+    response.await
 }
 
 /// A page of a conversation's history, as `user` sees it. `None` if the user may not read it.
@@ -52,10 +81,11 @@ pub(crate) async fn history_at(
     time: Timestamp,
     before: bool,
     limit: usize,
+    counts_replies: bool,
 ) -> Result {
     let id = conversation.id(&session.client.user);
     let direction = session.hub.read(move |view| read::direction_at(view, id, time, before)).await?;
-    history(session, conversation, direction, limit).await
+    history(session, conversation, direction, limit, counts_replies).await
 }
 
 /// The message that had the id `old_id` in the service from which it was imported.
@@ -88,8 +118,7 @@ pub(crate) async fn conversations(
     preview: bool,
 ) -> Result {
     let user = session.client.user.clone();
-    let request =
-        ListRequest { before, limit, bytes: PAGE_BYTES.min(session.edge.config.limits.outbox), preview };
+    let request = ListRequest { before, limit, bytes: page_bytes(&session), preview };
     let mut order = session.order.lock().take().map(|kept| kept.order);
     let read = session.hub.read(move |view| {
         let page = read::conversation_page(view, &user, request, &mut order)?;
