@@ -36,6 +36,9 @@ pub fn plain(services: &Arc<Services>) -> Vec<Subject> {
         "Polls" {
             plain::messages::polls: Get;
         }
+        "Pins" {
+            plain::messages::pins: Add, Remove, List;
+        }
         "Chatrooms" {
             plain::rooms: Put, Remove;
         }

@@ -104,7 +104,7 @@ impl Discussion {
             .map(|(user, _)| user)
     }
 
-    fn is_admin(&self, user: &UserKey) -> bool {
+    pub(crate) fn is_admin(&self, user: &UserKey) -> bool {
         self.admin().is_some_and(|admin| **admin == *user.id())
     }
 

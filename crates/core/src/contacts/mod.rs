@@ -1,4 +1,4 @@
-//! Profiles, friends, and hosted groups.
+//! Profiles, friends, hosted groups, and the pinned messages of all conversations.
 //!
 //! All state is in facts: memberships and records. A change is a method of [`Plan`], which reads the state of
 //! one node, checks the rules, and collects requests for the state machine. Clients, the server API, the
@@ -14,6 +14,7 @@
 pub mod friends;
 pub mod groups;
 pub mod paging;
+pub mod pins;
 mod plan;
 pub mod profiles;
 pub mod requests;

@@ -207,6 +207,11 @@ impl<'a> Plan<'a> {
         self.hints.insert((Audience::Members(group.key.clone()), Hint::Group(group.key.id().into())));
     }
 
+    /// Gives a hint to the members of a group, a discussion or a chatroom.
+    pub(super) fn hint_within(&mut self, group: GroupKey, hint: Hint) {
+        self.hints.insert((Audience::Within(group), hint));
+    }
+
     pub(super) fn event(&mut self, name: &'static str, group: Option<&str>, users: Vec<Arc<str>>) {
         self.decision.events.push(Event { name, group: group.map(Arc::from), users });
     }
@@ -214,6 +219,11 @@ impl<'a> Plan<'a> {
     /// Tells a group what the acting user has done. Does nothing for a change of the back end, which sends
     /// its own notices, or if the store is full, or if the user may not announce it.
     pub(super) fn notice(&mut self, group: &GroupKey, operation: &str, data: &Value) {
+        self.notice_to(group, Vec::new(), operation, data);
+    }
+
+    /// Like [`Self::notice`], but only for the members in `only`, unless that is empty.
+    pub(super) fn notice_to(&mut self, group: &GroupKey, only: Vec<Arc<str>>, operation: &str, data: &Value) {
         let Some(by) = self.by else { return };
         if self.is_full() {
             return;
@@ -229,7 +239,8 @@ impl<'a> Plan<'a> {
         }
 
         let content = json!({ "operation": operation, "operatorUserId": by.id(), "data": data });
-        let message = Outgoing::notice(self.notice, group, "RC:GrpNtf", &content);
+        let message =
+            Outgoing { only: only.into(), ..Outgoing::notice(self.notice, group, "RC:GrpNtf", &content) };
         self.decision.requests.push((by.clone(), Request::Send(message)));
         // Histories are sorted by the milliseconds of the ids, so this keeps the notices in order.
         self.notice = self.notice.with_time(self.notice.time().plus(Duration::from_millis(1)));

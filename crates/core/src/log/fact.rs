@@ -180,7 +180,7 @@ impl FactKey {
     pub const fn level(&self) -> u32 {
         match self {
             Self::Level(level) => *level,
-            Self::Member(MemberSetting::Role, ..) | Self::Record(Table::DELETIONS, ..) => 7,
+            Self::Member(MemberSetting::Role, ..) | Self::Record(Table::DELETIONS | Table::PINS, ..) => 7,
             Self::Banned(_)
             | Self::TokensBefore(_)
             | Self::Blocked(..)

@@ -6,8 +6,8 @@
 //! The key is that of a record: `Table::HINTS`, the user or group of the audience, and a name. A node gives
 //! the hint when it processes the fact, so the same key and value can be written again for the next change.
 
-use super::{Fact, FactKey, FactValue, Table};
-use crate::model::UserKey;
+use super::{Fact, FactKey, FactValue, GroupKey, Table};
+use crate::model::{Conversation, Kind, UserKey};
 use std::sync::Arc;
 
 /// What has changed.
@@ -19,6 +19,8 @@ pub enum Hint {
     Requests,
     /// The hosted group with this id.
     Group(Arc<str>),
+    /// The pinned messages of this conversation.
+    Pins(Conversation),
 }
 
 /// Who gets a hint.
@@ -28,6 +30,8 @@ pub enum Audience {
     User(UserKey),
     /// The members of this group, and those who have just left it. Groups have the same type of key as users.
     Members(UserKey),
+    /// The members of this group, discussion or chatroom. Only for [`Hint::Pins`] of that conversation.
+    Within(GroupKey),
 }
 
 impl Hint {
@@ -45,6 +49,7 @@ impl Hint {
             Self::Contacts => "contacts",
             Self::Requests => "requests",
             Self::Group(_) => "group",
+            Self::Pins(_) => "pins",
         }
     }
 
@@ -55,9 +60,14 @@ impl Hint {
         let (owner, name) = match audience {
             Audience::User(user) => (user, self.word()),
             Audience::Members(group) => (group, "members"),
+            Audience::Within(group) => (&group.key, "within"),
         };
-        let group = if let Self::Group(id) = self { id.clone() } else { Arc::default() };
-        (FactKey::Record(Table::HINTS, owner.clone(), name.into()), FactValue::Text(group))
+        let about = match self {
+            Self::Contacts | Self::Requests => Arc::default(),
+            Self::Group(id) => id.clone(),
+            Self::Pins(Conversation { kind, target }) => format!("{} {target}", kind.number()).into(),
+        };
+        (FactKey::Record(Table::HINTS, owner.clone(), name.into()), FactValue::Text(about))
     }
 
     /// The hint in a record of [`Table::HINTS`]. `None` for the record of `admin_changed`, and for a name
@@ -69,8 +79,20 @@ impl Hint {
             "requests" => Self::Requests,
             "group" => Self::Group(fact.text()?.clone()),
             "members" => return Some((Audience::Members(owner.clone()), Self::Group(owner.id().into()))),
+            "pins" => Self::Pins(conversation_in(fact)?),
+            "within" => {
+                let conversation = conversation_in(fact)?;
+                let group = GroupKey::new(conversation.kind, owner.clone());
+                return Some((Audience::Within(group), Self::Pins(conversation)));
+            }
             _ => return None,
         };
         Some((Audience::User(owner.clone()), hint))
     }
+}
+
+/// The conversation that the fact of a [`Hint::Pins`] names.
+fn conversation_in(fact: &Fact) -> Option<Conversation> {
+    let (kind, target) = fact.text()?.split_once(' ')?;
+    Conversation::new(Kind::from_number(kind.parse().ok()?)?, target).ok()
 }

@@ -174,6 +174,9 @@ tables! {
     /// What a node has counted of an app's usage on one day. The owner is the app, and the name begins with
     /// the day.
     USAGE = 195, Data::Shared;
+    /// [Pinned messages](crate::read::pins). The owner is the app, and the name has the ids of the
+    /// conversation and the message.
+    PINS = 200, Data::Shared;
 }
 
 impl Table {

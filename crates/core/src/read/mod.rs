@@ -27,6 +27,7 @@ mod mentions;
 pub mod names;
 mod penalties;
 pub mod permissions;
+pub mod pins;
 pub mod quotes;
 mod receipts;
 pub mod records;

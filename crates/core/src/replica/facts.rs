@@ -18,8 +18,8 @@
 //! arrive in either order, see [`Replica::check_tokens`].
 
 use crate::{
-    log::{Fact, FactKey, GroupKey, GroupSetting, Hint, MemberSetting, Membership, Table},
-    model::{Conversation, NodeId, Timestamp, UserId, UserKey},
+    log::{Audience, Fact, FactKey, GroupKey, GroupSetting, Hint, MemberSetting, Membership, Table},
+    model::{Conversation, Kind, NodeId, Timestamp, UserId, UserKey},
     replica::{Effect, Fault, Kick, Query, Replica, SessionId, Turn, sessions::Session},
     rights::Rule,
     store::{Result, Seq},
@@ -105,7 +105,13 @@ impl Replica {
             }
             FactKey::Record(Table::HINTS, owner, name) => {
                 if let Some((audience, hint)) = Hint::of(owner, name, fact) {
-                    turn.push(Effect::Hint(self.sessions.audience(&audience, fact.at), hint));
+                    let sessions = match &audience {
+                        Audience::Within(room) if room.kind == Kind::Chatroom => {
+                            self.rooms.sessions(room.conversation()).collect()
+                        }
+                        _ => self.sessions.audience(&audience, fact.at),
+                    };
+                    turn.push(Effect::Hint(sessions, hint));
                 }
             }
             _ if !self.has_effect(key) => {}

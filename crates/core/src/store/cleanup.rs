@@ -210,11 +210,14 @@ fn delete_predecessors(
 }
 
 /// Whether nodes forget that a fact with this key was removed. Removals are normally kept for good. But the
-/// keys of chatroom attributes are texts that users have written, and the removals of sign-outs and of the
-/// keys of messages would pile up.
+/// keys of chatroom attributes are texts that users have written, and the removals of sign-outs, of pins and
+/// of the keys of messages would pile up.
 #[must_use]
 pub const fn is_forgettable(key: &FactKey) -> bool {
-    matches!(key, FactKey::Attribute(..) | FactKey::Record(Table::SIGN_OUTS | Table::MESSAGE_KEYS, ..))
+    matches!(
+        key,
+        FactKey::Attribute(..) | FactKey::Record(Table::SIGN_OUTS | Table::MESSAGE_KEYS | Table::PINS, ..)
+    )
 }
 
 /// Whether an item removes a [forgettable](is_forgettable) fact. Several nodes can write the same removal.
@@ -231,7 +234,7 @@ pub fn forget_removals(store: &dyn Store, everywhere: &Vector, limit: usize) -> 
     // Facts are sorted by key. Each of these keys lies just before one range of forgettable facts.
     let attributes = FactKey::Attribute(GroupKey::new(Kind::Chatroom, UserKey::before_all("")), "".into());
     let records = |table| FactKey::Record(table, UserKey::of_cluster(), "".into());
-    let ranges = [attributes, records(Table::SIGN_OUTS), records(Table::MESSAGE_KEYS)];
+    let ranges = [attributes, records(Table::SIGN_OUTS), records(Table::MESSAGE_KEYS), records(Table::PINS)];
     ranges.into_iter().try_for_each(|first| forget_range(store, first, everywhere, limit))
 }
 

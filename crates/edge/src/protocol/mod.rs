@@ -13,7 +13,7 @@ mod values;
 
 pub use requests::{
     CallRequest, ClientRequest, ConversationRequest, GroupRequest, MessageRequest, Moderation,
-    ModerationRequest, PushRequest, RoomRequest, UserRequest,
+    ModerationRequest, PinRequest, PushRequest, RoomRequest, UserRequest,
 };
 pub use server::{Node, Response, ServerFrame, Welcome};
 

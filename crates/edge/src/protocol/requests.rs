@@ -46,6 +46,7 @@ pub enum ClientRequest {
     Groups(GroupRequest),
     Rooms(RoomRequest),
     Moderation(ModerationRequest),
+    Pins(PinRequest),
     Contacts(Box<ContactRequest>),
 }
 
@@ -212,6 +213,15 @@ pub enum ModerationRequest {
     ReportUser { user: Id, reason: Text },
 }
 
+/// A request about the pinned messages of a conversation.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum PinRequest {
+    /// Pin a message, or remove its pin.
+    Set { conversation: Conversation, id: MessageId, on: bool },
+    /// A page of the pinned messages, newest pin first.
+    List { conversation: Conversation, after: Option<MessageId> },
+}
+
 impl ClientRequest {
     /// Whether it changes or uses what only a lasting session has: a stream that is being written, a call, a
     /// subscription to presence, or the stay in a chatroom. Such a request cannot be a single request.
@@ -244,6 +254,7 @@ impl ClientRequest {
             )
             | Self::Moderation(ModerationRequest::Moderate(..))
             | Self::Moderation(ModerationRequest::Report { .. } | ModerationRequest::ReportUser { .. })
+            | Self::Pins(PinRequest::Set { .. } | PinRequest::List { .. })
             | Self::Contacts(_) => false,
         }
     }
@@ -417,6 +428,17 @@ fn request(t: &str, frame: &Fields<'_>, max_content: usize) -> Result<ClientRequ
             value: frame.get("value")?,
             force: frame.flag("force", false)?,
             auto_delete: frame.flag("auto_delete", false)?,
+        }),
+
+        // Pins.
+        "pin_message" => ClientRequest::Pins(PinRequest::Set {
+            conversation: conversation(frame)?,
+            id: required(frame, "id")?,
+            on: frame.flag("on", true)?,
+        }),
+        "pinned_messages" => ClientRequest::Pins(PinRequest::List {
+            conversation: conversation(frame)?,
+            after: optional(frame, "after")?,
         }),
 
         // Moderation.

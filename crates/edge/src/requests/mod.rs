@@ -16,6 +16,7 @@ mod groups;
 mod interactive;
 mod messages;
 mod moderation;
+mod pins;
 mod previews;
 mod push;
 pub mod rooms;

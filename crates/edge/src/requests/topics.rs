@@ -48,6 +48,7 @@ macro_rules! delegate {
             ClientRequest::Groups(topic) => topic.$method($($argument),*),
             ClientRequest::Rooms(topic) => topic.$method($($argument),*),
             ClientRequest::Moderation(topic) => topic.$method($($argument),*),
+            ClientRequest::Pins(topic) => topic.$method($($argument),*),
             ClientRequest::Contacts(topic) => topic.$method($($argument),*),
         }
     };

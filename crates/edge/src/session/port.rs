@@ -225,6 +225,7 @@ impl Port for Session {
         let needed = match hint {
             Hint::Contacts | Hint::Requests => Action::ReadContacts,
             Hint::Group(_) => Action::ReadMailbox,
+            Hint::Pins(conversation) => Action::read(conversation.kind, &conversation.target),
         };
         if self.is_welcomed() && self.rights().may(needed) {
             self.queue_unless_busy(&ServerFrame::Changed(hint));

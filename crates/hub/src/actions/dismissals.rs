@@ -188,6 +188,7 @@ impl Hub {
         let key = group.clone();
         let read = self.read(move |view| {
             let mut records = groups::former_records(view, &key)?;
+            records.extend(read::pins::former_records(view, &key)?);
             if view.store.fact(&pending_key(&key))?.is_some_and(|fact| fact.value.is_some()) {
                 records.push(pending_key(&key));
             }

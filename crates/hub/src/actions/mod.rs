@@ -13,6 +13,7 @@ mod joins;
 mod late_deletions;
 mod members;
 mod moderation;
+mod pins;
 mod reports;
 mod subjects;
 mod tokens;

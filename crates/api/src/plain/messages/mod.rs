@@ -7,11 +7,13 @@
 //! | `content` | the contents that chats understand |
 //! | `polls` | the field `poll`, and `polls/get` |
 //! | `keys` | repetitions of `messages/send` |
+//! | `pins` | the calls `pins/*` |
 //! | `shown` | a message in a response |
 
 mod content;
 mod draft;
 pub(crate) mod keys;
+pub(crate) mod pins;
 mod place;
 pub(crate) mod polls;
 pub(crate) mod sending;

@@ -34,7 +34,6 @@ pub use lists::{of_app, of_user, texts_by};
 pub use members::{Keep, MemberDetails, follows};
 pub use moderation::require_moderator;
 pub use permissions::{Joining, MemberEditing, Permissions, PermissionsEdit, Role, Who};
-pub use pins::{Pin, pinned_messages};
 
 use super::{Attributes, Plan, SEPARATOR, Why, plan};
 use crate::{
@@ -373,6 +372,19 @@ impl Group {
             .ok_or_else(|| Why::NotMember.because(format!("{user} is not a member of the group")))
     }
 
+    /// Fails if a member is muted. Owner and managers still manage a group that is muted as a whole.
+    fn check_unmuted(&self, view: View<'_>, user: &UserKey, now: Timestamp) -> Result<(), Refused> {
+        let is_muted = if self.role_of_member(user.id()) == Role::Member {
+            read::is_muted
+        } else {
+            read::is_muted_alone
+        };
+        if is_muted(view, &self.key, user, now)? {
+            return Err(Refused::Muted { group: self.key.key.id().into() });
+        }
+        Ok(())
+    }
+
     /// The number of its members.
     pub fn size(&self, view: View<'_>) -> StoreResult<usize> {
         let (members, _) = read::members(view, &self.key, "", usize::MAX)?;
@@ -503,16 +515,9 @@ impl Plan<'_> {
         }
     }
 
-    /// Fails if the change is a user's, and that user is muted in the group. Owner and managers still manage
-    /// a group that is muted as a whole.
+    /// Fails if the change is a user's, and that user is muted in the group.
     fn check_unmuted_in(&self, group: &Group) -> Result<(), Refused> {
-        let Some(by) = self.by else { return Ok(()) };
-        let is_muted =
-            if group.role_of_member(by.id()) == Role::Member { read::is_muted } else { read::is_muted_alone };
-        if is_muted(self.view, &group.key, by, self.now)? {
-            return Err(Refused::Muted { group: group.key.key.id().into() });
-        }
-        Ok(())
+        self.by.map_or(Ok(()), |by| group.check_unmuted(self.view, by, self.now))
     }
 
     fn group_event(&mut self, name: &'static str, group: &Group, users: Vec<Arc<str>>) {

@@ -1,14 +1,17 @@
-//! The pinned messages of a group. All its pins are stored as one list, newest first.
+//! What is particular to the pins of a hosted group: who may pin, the notice, and the *list*.
 //!
-//! A pin has the id of its message, but no content. The message is read from each user's own history, so a
-//! pin reveals no content that the user could not read anyway.
+//! Release 0.6 stores all pins of a hosted group in one record, the list. It is written only while such nodes
+//! are in the cluster. Afterwards, the first change turns it into one record per pin.
 
 use super::{Group, PINS};
 use crate::{
     contacts::{Plan, Why, plan::encode},
-    log::{GroupKey, Item},
-    model::{Flags, MessageId, Timestamp, UserKey},
-    read::{self, Direction, HistoryPage, View},
+    log::Item,
+    model::{Timestamp, UserKey},
+    read::{
+        self, View,
+        pins::{Made, Pin},
+    },
     refused::Refused,
     store::Result as StoreResult,
 };
@@ -16,118 +19,82 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 use std::sync::Arc;
 
-/// Maximum number of pinned messages.
-const MAX_PINS: usize = 20;
-
-/// A pinned message.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Pin {
-    /// The id of the message, as clients write it.
-    pub id: String,
-    /// Who has pinned it.
-    pub by: Arc<str>,
-    /// When.
-    pub at: Timestamp,
-}
-
-/// Whether an item is a message that was not recalled.
-fn is_unrecalled_message(item: &Item) -> bool {
-    item.message().is_some_and(|message| !message.flags.has(Flags::RECALLED))
-}
-
-/// A message of a group as the user's history shows it, unless it was recalled.
-fn shown(
-    view: View<'_>,
-    group: &GroupKey,
-    user: &UserKey,
-    id: MessageId,
-    now: Timestamp,
-) -> StoreResult<Option<Arc<Item>>> {
-    let Some(access) = read::readable(view, group, user.id(), now)? else { return Ok(None) };
-    let reader = view.reader(user)?.within(Some(&access));
-
-    // Reads the first visible message from `id` on. It is a later one if the user does not see this one.
-    let from = Direction::After(MessageId(id.0.saturating_sub(1)));
-    let mut page = read::history(view, group.conversation(), reader, from, 1, 0)?;
-    Ok(page.messages.pop().filter(|item| item.concerned().message == id && is_unrecalled_message(item)))
+/// An entry of the list.
+#[derive(Serialize, Deserialize)]
+struct Listed {
+    id: String,
+    by: Arc<str>,
+    at: Timestamp,
 }
 
 impl Group {
-    /// The pins, newest first, without those whose messages were recalled, erased or have expired.
-    pub fn pins(&self, view: View<'_>) -> StoreResult<Vec<Pin>> {
-        let mut pins = Vec::new();
-        for pin in self.value::<Vec<Pin>>(PINS).unwrap_or_default() {
-            let Ok(id) = pin.id.parse() else { continue };
-            if read::message(view, self.key.conversation(), id, |_| true)?
-                .is_some_and(|item| is_unrecalled_message(&item))
+    /// The pins in its list.
+    pub(in crate::contacts) fn listed_pins(&self) -> Vec<Pin> {
+        let pin = |Listed { id, by, at }| Some(Pin { id: id.parse().ok()?, made: Made { at, by } });
+        self.value::<Vec<Listed>>(PINS).unwrap_or_default().into_iter().filter_map(pin).collect()
+    }
+
+    /// Fails unless a user may pin messages.
+    pub(in crate::contacts) fn check_may_pin(
+        &self,
+        view: View<'_>,
+        user: &UserKey,
+        now: Timestamp,
+    ) -> Result<(), Refused> {
+        if !self.permissions.edit.admits(self.require_member(view, user.id())?) {
+            return Err(Why::NotAllowed.because("the user's role may not pin messages"));
+        }
+        self.check_unmuted(view, user, now)
+    }
+
+    /// `by`, and the members whose histories have a message of the time `sent`. Empty if these are all.
+    fn told_of(
+        &self,
+        view: View<'_>,
+        by: &UserKey,
+        sent: Timestamp,
+        now: Timestamp,
+    ) -> StoreResult<Vec<Arc<str>>> {
+        let (members, _) = read::members(view, &self.key, "", usize::MAX)?;
+        let total = members.len();
+
+        let mut seeing = Vec::new();
+        for (id, joined) in members {
+            if joined < sent
+                || *id == *by.id()
+                || read::readable(view, &self.key, &id, now)?.is_some_and(|access| access.includes(sent))
             {
-                pins.push(pin);
+                seeing.push(id);
             }
         }
-        Ok(pins)
+        Ok(if seeing.len() == total { Vec::new() } else { seeing })
     }
-}
-
-/// The pinned messages that a user sees, newest pin first, after the pin `after`. If `after` is no longer
-/// pinned, the page begins with the newest pin. The page ends once its size exceeds `bytes`.
-pub fn pinned_messages(
-    view: View<'_>,
-    group: &Group,
-    user: &UserKey,
-    (after, bytes): (Option<MessageId>, usize),
-    now: Timestamp,
-) -> StoreResult<HistoryPage> {
-    let ids: Vec<MessageId> = group.pins(view)?.iter().filter_map(|pin| pin.id.parse().ok()).collect();
-    let first = ids.iter().position(|id| Some(*id) == after).map_or(0, |place| place + 1);
-
-    let mut page = HistoryPage::default();
-    let mut total = 0;
-    for id in &ids[first..] {
-        if total > bytes {
-            page.next = page.messages.last().map(|item| item.concerned().message);
-            break;
-        }
-        if let Some(item) = shown(view, &group.key, user, *id, now)? {
-            total += item.weight();
-            page.messages.push(item);
-        }
-    }
-    Ok(page)
 }
 
 impl Plan<'_> {
-    /// Pins a message as the user `by`, or removes its pin.
-    ///
-    /// # Errors
-    /// If the user may not do this or does not see the message, there are too many pins, or the store cannot
-    /// be read.
-    pub fn pin(&mut self, key: &GroupKey, by: &UserKey, id: MessageId, on: bool) -> Result<(), Refused> {
-        let group = self.open_group(key)?;
-        self.require(&group, group.permissions.edit, "pin messages")?;
-        self.check_unmuted_in(&group)?;
+    /// Replaces the list of a group. `pins` has the newest one first.
+    pub(in crate::contacts) fn list_pins(&mut self, group: &Group, pins: &[Pin]) -> Result<(), Refused> {
+        let listed = |Pin { id, made }: &Pin| Listed { id: id.to_string(), by: made.by.clone(), at: made.at };
+        let list: Vec<_> = pins.iter().map(listed).collect();
+        self.set_in(group, PINS, (!list.is_empty()).then(|| encode(&list)))
+    }
 
-        let mut pins = group.pins(self.view)?;
-        let text = id.to_string();
-        let is_pinned = pins.iter().any(|pin| pin.id == text);
-        if is_pinned == on {
-            return Ok(());
+    /// Tells the members and the back end that a message was pinned or unpinned. The notice names the
+    /// message, so only those who see the message get it.
+    pub(in crate::contacts) fn announce_pin(
+        &mut self,
+        group: &Group,
+        operation: &str,
+        message: &Item,
+    ) -> Result<(), Refused> {
+        if let Some(by) = self.by {
+            let only = group.told_of(self.view, by, message.at(), self.now)?;
+            let data = json!({ "messageId": message.concerned().message.to_string() });
+            self.notice_to(&group.key, only, operation, &data);
         }
 
-        pins.retain(|pin| pin.id != text);
-        if on {
-            let item = shown(self.view, key, by, id, self.now)?.ok_or(Refused::NoMessage)?;
-            if item.message().is_some_and(|message| message.flags.has(Flags::DIRECTED)) {
-                return Err(Why::NotAllowed.because("a message for some members cannot be pinned"));
-            }
-            if pins.len() >= MAX_PINS {
-                return Err(Why::TooMany.because(format!("a group can have {MAX_PINS} pinned messages")));
-            }
-            pins.insert(0, Pin { id: text.clone(), by: by.id().into(), at: self.now });
-        }
-
-        self.set_in(&group, PINS, (!pins.is_empty()).then(|| encode(&pins)))?;
-        self.notice(key, if on { "Pin" } else { "Unpin" }, &json!({ "messageId": text }));
-        self.group_event("group.changed", &group, Vec::new());
+        self.hint_members(&group.key);
+        self.group_event("group.changed", group, Vec::new());
         Ok(())
     }
 }

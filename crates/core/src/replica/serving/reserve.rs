@@ -72,8 +72,8 @@ fn claim_of_fact(key: &FactKey, fact: &Fact) -> Claim {
         FactKey::Group(GroupSetting::SlowMode | GroupSetting::NeedsToken, _) => Claim::Always,
         // These records end the files of recalled and expired messages. Only new messages add further ones.
         FactKey::Record(Table::FILE_USES, ..) => Claim::Always,
-        // Clients cause reports, so the next arm must not admit them.
-        FactKey::Record(Table::REPORTS, ..) if fact.value.is_some() => Claim::Never,
+        // Clients cause reports and pins, so the next arm must not admit them.
+        FactKey::Record(Table::REPORTS | Table::PINS, ..) if fact.value.is_some() => Claim::Never,
         // Records that only back ends, operators and the node itself write.
         FactKey::Record(table, ..)
             if *table != Table::PUSH_ADDRESSES && !table.is_of_contacts() && !is_personal() =>

@@ -200,6 +200,7 @@ impl Sessions {
                 self.users.get(&UserId::of(user)).map_or_default(|user| user.sessions.clone())
             }
             Audience::Members(group) => self.of_members(&GroupKey::new(Kind::Group, group.clone()), at),
+            Audience::Within(group) => self.of_members(group, at),
         }
     }
 

@@ -105,6 +105,11 @@ pub(super) fn frame(out: &mut Vec<u8>, user: &UserKey, frame: &ServerFrame<'_>) 
             }
             object.end();
         }
+        ServerFrame::Changed(Hint::Pins(conversation)) => {
+            let mut object = Object::frame(out, "pins_changed");
+            object.conversation(conversation);
+            object.end();
+        }
         ServerFrame::Changed(hint) => {
             let mut object = Object::frame(out, "changed");
             object.text("what", hint.word());

@@ -6,11 +6,10 @@
 use super::{Asker, Result, listing, listing_with_total, message_id};
 use crate::{
     protocol::{
-        Response,
         contacts::GroupEdit,
         errors::{ClientError, Code},
     },
-    requests::{fields::PAGE_BYTES, strangers, users::profile},
+    requests::{strangers, users::profile},
     session::Session,
 };
 use hongyan_core::{
@@ -18,10 +17,11 @@ use hongyan_core::{
         Why,
         groups::{self, Edit, Group, Joining, Keep, LinkAction, MemberDetails, Role, TextField},
         paging::{self, Page, Wanted},
+        pins::Chat,
         requests::State,
     },
     log::GroupKey,
-    model::{MessageId, Timestamp, UserKey},
+    model::{Conversation, MessageId, Timestamp, UserKey},
     read::{self, View},
     replica::Refused,
 };
@@ -55,7 +55,7 @@ fn describe(
         "join": group.permissions.join,
     });
     if let Some(role) = role {
-        let for_members = fields_for_members(view, group, me, role)?;
+        let for_members = fields_for_members(view, group, me, role, now)?;
         if let (Some(fields), Value::Object(more)) = (fields.as_object_mut(), for_members) {
             fields.extend(more);
         }
@@ -64,11 +64,19 @@ fn describe(
 }
 
 /// What only the members of a group see of it. `role` is that of `me`.
-fn fields_for_members(view: View<'_>, group: &Group, me: &UserKey, role: Role) -> Result<Value, Refused> {
+fn fields_for_members(
+    view: View<'_>,
+    group: &Group,
+    me: &UserKey,
+    role: Role,
+    now: Timestamp,
+) -> Result<Value, Refused> {
     let announcement = group.text(TextField::Announcement);
     let permissions = &group.permissions;
-    let pins =
-        group.pins(view)?.into_iter().map(|pin| json!({ "id": pin.id, "by": pin.by, "at": pin.at.millis() }));
+    let chat = Chat { kind: group.key.kind, user: me.clone(), target: group.key.key.clone() };
+    let pins = chat.pinned_for_user(view, now)?.into_iter();
+    let pins = pins
+        .map(|(pin, _)| json!({ "id": pin.id.to_string(), "by": pin.made.by, "at": pin.made.at.millis() }));
 
     Ok(json!({
         "owner": group.owner,
@@ -266,18 +274,10 @@ impl Asker {
             .await
     }
 
-    /// A page of the group's pinned messages.
-    pub(super) async fn pins(&self, target: &str, after: Option<&str>) -> Result<Response> {
+    /// The conversation of a group that has to be hosted.
+    pub(super) async fn hosted_conversation(&self, target: &str) -> Result<Conversation> {
         let key = self.group(target)?;
-        let now = self.session.hub.now();
-        let after = after.filter(|id| !id.is_empty()).map(|id| message_id("after", id)).transpose()?;
-        let bytes = PAGE_BYTES.min(self.session.edge.config.limits.outbox);
-        let page = self.read(move |view, me, _| {
-            let group = Group::require(view, &key)?;
-            group.require_member(view, me.id())?;
-            Ok(groups::pinned_messages(view, &group, me, (after, bytes), now)?)
-        });
-        Ok(Response::History(page.await?))
+        self.read(move |view, _, _| Ok(Group::require(view, &key)?.key.named())).await
     }
 
     /// Applies `action` to the group's join link, and returns the link. Its code is empty if there is none.

@@ -16,6 +16,7 @@ pub(super) use asker::Asker;
 use super::{
     cost::{MAX_NAME_MATCHES, Price},
     fields::{PageSizes, page_size},
+    pins,
     tasks::{Converted, read},
     texts::{Text, Texts, plain_texts},
     topics::{Topic, all},
@@ -285,9 +286,12 @@ async fn answer(asker: Asker, request: ContactRequest) -> Result<Response> {
         }
         ContactRequest::HostedPin { target, id, on } => {
             let id = message_id("id", &id)?;
-            asker.change_group(&target, move |plan, group, me| plan.pin(group, me, id, on)).await
+            return pins::set(&asker.session, &asker.hosted_conversation(&target).await?, id, on).await;
         }
-        ContactRequest::HostedPins { target, after } => return asker.pins(&target, after.as_deref()).await,
+        ContactRequest::HostedPins { target, after } => {
+            let after = after.filter(|id| !id.is_empty()).map(|id| message_id("after", &id)).transpose()?;
+            return pins::list(&asker.session, &asker.hosted_conversation(&target).await?, after).await;
+        }
         ContactRequest::HostedLink { target, action } => {
             asker.link(&target, action.unwrap_or_default()).await
         }

@@ -5,7 +5,7 @@
 
 use crate::{
     protocol::{Response, errors::ClientError},
-    requests::{Result, cost::ITEM_OVERHEAD_BYTES, rooms, strangers},
+    requests::{Result, cost::ITEM_OVERHEAD_BYTES, pins, rooms, strangers},
     session::Session,
 };
 use hongyan_core::{
@@ -46,18 +46,22 @@ pub(crate) async fn answer(session: Arc<Session>, conversation: Conversation) ->
             Restriction::longest(temporary.into_iter().chain(daily_limit))
         }
     };
-    Ok(response(Reading::Allowed, restriction))
+    let may_pin = pins::is_allowed(&session, &conversation).await?;
+    Ok(response(Reading::Allowed { may_pin }, restriction))
 }
 
 /// Whether the user may read the conversation.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Reading {
-    Allowed,
+    Allowed { may_pin: bool },
     Refused,
 }
 
 fn response(reading: Reading, restriction: Option<Restriction>) -> Response {
-    let mut fields = json!({ "read": reading == Reading::Allowed, "write": restriction.is_none() });
+    let mut fields = json!({ "read": reading != Reading::Refused, "write": restriction.is_none() });
+    if reading == (Reading::Allowed { may_pin: true }) {
+        fields["pin"] = true.into();
+    }
     if let Some(Restriction { reason, until }) = restriction {
         fields["reason"] = reason.word().into();
         if until < Timestamp::MAX {
