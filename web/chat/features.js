@@ -7,7 +7,6 @@ import { Calling } from './calling.js';
 import { moderation } from './moderation.js';
 import { withdrawQuotes } from './quotes.js';
 import { followRooms } from './rooms.js';
-import { selection } from './selection-loader.js';
 import { unsent } from './unsent.js';
 
 /** @typedef {import('../model/types.js').Message} Message */
@@ -54,7 +53,6 @@ const FEATURES = [
   unsent,
   ({ contacts }) => contacts,
   (needs) => new Calling(needs),
-  selection,
   moderation,
   (needs) => ({ start: () => withdrawQuotes(needs) }),
   (needs) => ({ start: () => announceArrivals(needs) }),

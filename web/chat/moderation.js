@@ -1,9 +1,8 @@
 /**
- * The entries of the menus with which users report a message or a person, and moderators act. Their dialogs are loaded
- * on first use.
+ * The entries of the menus with which users report a person, and moderators act. Their dialogs are loaded on first use.
+ * message-moderation.js has the entries of a message.
  */
 
-import { isNotice } from '../model/content.js';
 import { keyOf, KIND } from '../model/conversation.js';
 import { parts } from '../parts.js';
 
@@ -18,7 +17,7 @@ import { parts } from '../parts.js';
  * @param {(dialogs: Dialogs) => unknown} open
  * @returns {Action}
  */
-function entry(page, key, icon, open) {
+export function entry(page, key, icon, open) {
   return { label: page.ui.t(key), icon, run: () => page.navigation.whenLoaded(parts.moderation(), open) };
 }
 
@@ -30,17 +29,17 @@ function entry(page, key, icon, open) {
  * @param {{kind: number, target: string}} place
  * @param {string} [other] another user, against whom the moderator also has to be able to act
  */
-function moderates({ store: { rights, people } }, place, other = '') {
+export function moderates({ store: { rights, people } }, place, other = '') {
   return rights.moderates(place, people.group(keyOf(place.kind, place.target)), other);
 }
 
 /** Whether the user may act against this other one. @param {Needs} page @param {Offender} offender */
-function outranks(page, { place, user }) {
+export function outranks(page, { place, user }) {
   return user !== page.store.people.me.id && moderates(page, place, user);
 }
 
 /** Mute or Unmute, and Ban, if the user may impose them. @param {Needs} page @param {Offender} offender @returns {Action[]} */
-function penaltyEntries(page, offender) {
+export function penaltyEntries(page, offender) {
   const { place, user, items, isMuted } = offender;
   if (!outranks(page, offender)) return [];
 
@@ -52,36 +51,6 @@ function penaltyEntries(page, offender) {
   // Where the back end gives the roles, only it removes members. A reader cannot write anyway.
   if (role) return roles?.[user] === 'read' && !isMuted ? [] : [mute];
   return [mute, entry(page, `${prefix}.ban`, 'block', (dialogs) => dialogs.penalise(page, offender, 'ban'))];
-}
-
-/**
- * For the menu of a message that the server has stored, or of an album.
- * @param {Needs} page
- * @param {import('../model/types.js').Item[]} items
- * @returns {Action[]}
- */
-function messageEntries(page, items) {
-  const [item] = items;
-  const { rights, people } = page.store;
-  const isFromServer = item.kind === KIND.system || (item.origin === 'server' && isNotice(item));
-  if (isFromServer) return [];
-
-  const offender = { place: item, user: item.from, items };
-  const penalties = penaltyEntries(page, offender);
-  if (item.recalled) return penalties;
-
-  /** @type {Action} */
-  const unblock = { label: page.ui.t('thread.unblock'), icon: 'eye', run: () => page.actions.block(item.from, false) };
-  const hasReactions = Boolean(item.reactions?.length) && moderates(page, item);
-  const deletion = entry(page, 'moderate.delete', 'trash', (dialogs) => dialogs.remove(page, items));
-  const entries = [
-    people.hidesSender(item) && rights.mayBlock && unblock,
-    !item.mine && rights.mayReport && entry(page, 'report', 'flag', (dialogs) => dialogs.report(page, items)),
-    hasReactions && entry(page, 'moderate.reactions', 'smile', (dialogs) => dialogs.removeReactions(page, item)),
-    ...penalties,
-    outranks(page, offender) && !items.some(({ locked }) => locked) && { ...deletion, danger: true },
-  ];
-  return entries.filter((action) => action !== false);
 }
 
 /**
@@ -113,7 +82,6 @@ function conversationEntries(page, c) {
 /** @param {Needs} page @returns {import('./features.js').Feature} */
 export const moderation = (page) => ({
   menuEntries: {
-    message: (items) => messageEntries(page, items),
     conversation: (c) => conversationEntries(page, c),
     person: (user) => personEntries(page, user),
     member: (offender) => penaltyEntries(page, offender),

@@ -7,7 +7,7 @@ import { parts } from '../parts.js';
 
 /**
  * @param {import('./selecting.js').Needs & import('./assembly.js').Needs<'navigation'>} needs
- * @returns {import('./features.js').Feature}
+ * @returns {import('./thread-features.js').ThreadFeature}
  */
 export function selection(needs) {
   const { ui, store } = needs;

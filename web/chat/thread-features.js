@@ -5,6 +5,8 @@
 
 import style from '../styles/conversation.css';
 import { adoptSheet } from '../view/sheets.js';
+import { messageModeration } from './message-moderation.js';
+import { selection } from './selection-loader.js';
 import { siteServices } from './site-services.js';
 import { cards } from './cards.js';
 
@@ -20,6 +22,9 @@ const THREAD_FEATURES = [
   // One feature a line, in the order of their menu entries and additions.
   cards,
   siteServices,
+  // The entries of these end the menu of a message.
+  selection,
+  messageModeration,
 ];
 
 /**

@@ -8,10 +8,7 @@ import { isReactElement } from './react-portals.js';
 
 /** @typedef {import('./react-portals.js').ReactRenderer} ReactRenderer */
 
-/**
- * Other users choose the content, so an error leaves only this message empty. React logs it.
- * @extends {Component<{children?: import('react').ReactNode}, {hasFailed: boolean}>}
- */
+/** Other users choose the content, so an error leaves only this message empty. React logs it. */
 class Boundary extends Component {
   state = { hasFailed: false };
 

@@ -86,7 +86,7 @@ export class Renderers {
     const child = h('div', { slot: name }, node);
     // The table and the message can change before the node is removed.
     const renderer = this.#table[m.type];
-    const message = { ...m };
+    const message = /** @type {import('./types.js').Message} */ ({ ...m });
     this.#children.set(slot, { child, removed: () => renderer.removed?.(node, message) });
     this.element.append(child);
     return slot;

@@ -7,6 +7,7 @@ import { hasInfo } from '../model/details.js';
 import { canWrite, slowWait } from '../model/permission.js';
 import { Rights } from '../model/rights.js';
 import { rowsOf } from '../model/rows.js';
+import { messageModeration } from '../chat/message-moderation.js';
 import { moderation } from '../chat/moderation.js';
 import { messaging } from '../service/messaging.js';
 import { Names } from '../service/names.js';
@@ -40,7 +41,7 @@ function menu(granted, m, { now = m.time, hosted } = {}) {
     canWrite: () => canWrite(store, c),
     canChange: (item) => store.rights.mayChange(item, now),
     rights: () => store.rights,
-    menuEntries: (item) => moderation({ store, ui }).menuEntries.message(item),
+    menuEntries: (item) => messageModeration({ store, ui }).menuEntries.message(item),
     canForward: () => false,
     hasCards: () => false,
   };
