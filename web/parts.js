@@ -13,6 +13,7 @@ export const parts = {
   conversation: () => import('./chat/conversation-pane.js'),
   dialogs: () => import('./view/rare-dialogs.js'),
   selection: () => import('./chat/selecting.js'),
+  replies: () => import('./chat/replies-panel.js'),
   search: () => import('./view/search.js'),
   pictures: () => import('./view/media/gallery.js'),
   attachments: () => import('./view/composer/attachments.js'),

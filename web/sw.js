@@ -30,6 +30,7 @@ const PARTS = [
   'contacts',
   'dialogs',
   'selection',
+  'replies',
   'pictures',
   'attachments',
   'emoji',

@@ -11,9 +11,8 @@ import { SlowMode } from '../view/composer/slow-mode.js';
 import { headerView } from '../view/header.js';
 import { openMenu } from '../view/menu.js';
 import { preloadNear } from '../view/preload.js';
-import { thumbnailOf } from '../view/preview.js';
 import { ThreadView } from '../view/thread.js';
-import { sendEdit } from './edits.js';
+import { composerActions, noticeActions } from './composer-actions.js';
 import { messageActions } from './message-actions.js';
 import { addThreadFeatures } from './thread-features.js';
 
@@ -45,13 +44,9 @@ export function conversationPane(needs) {
     card: () => actions.card(partner()),
     person: (otherwise) => actions.person(partner(), store.open, otherwise),
   });
-  const drawRestriction = restrictionView(ui, store, {
-    unblock: (user) => actions.block(user, false),
-    hasFriends: () => contacts.isOffered,
-    befriend: (user) => actions.befriend(user),
-  });
+  const drawRestriction = restrictionView(ui, store, noticeActions(needs));
   const slowMode = new SlowMode(ui, store);
-  const composer = composerOf(needs, thread, slowMode);
+  const composer = new Composer(ui, composerActions(needs, thread, slowMode));
   const drawMore = moreButton(ui, () =>
     store.conversations.has(store.open) ? features.menuEntries('composer', store.open) : [],
   );
@@ -84,44 +79,4 @@ export function conversationPane(needs) {
     drawMore();
     thread.render();
   };
-}
-
-/** @param {Needs} needs @param {ThreadView} thread @param {SlowMode} slowMode */
-function composerOf(needs, thread, slowMode) {
-  const { ui, store, navigation, actions, chat, uploads, memory, groups, features } = needs;
-  return new Composer(ui, {
-    send(key, type, content, options) {
-      thread.follow();
-      chat.sending.send(type, content, key, options);
-    },
-    outgoing: (key, type, content) =>
-      features.all.reduce((sent, feature) => feature.outgoing?.(key, type, sent) ?? sent, content),
-    attach(key, files, fields, options) {
-      thread.follow();
-      files.forEach((file, i) => uploads.send(key, file, i === 0 ? fields : {}, options));
-    },
-    record(key, recording, fields, options) {
-      if (key === store.open) thread.follow();
-      uploads.sendRecording(key, recording, fields, options);
-    },
-    typing: (what) => chat.typing.send(what),
-    obstacle: () => (slowMode.wait ? slowMode.text : ''),
-    draft: (key, draft, mentions) => memory.setDraft(key, draft, mentions),
-    draftOf: (key) => store.conversations.get(key)?.draft ?? '',
-    mentions: (key, draft) => memory.mentions(key, draft),
-    members: () => actions.mentionable(),
-    loadMembers: () => groups.loadManyMembers(store.open).catch(() => {}),
-    leave: () => navigation.close(),
-    editLast: () => thread.editLast(),
-    reply: (key) => memory.reply(key),
-    keepReply: (key, reply) => memory.setReply(key, reply),
-    openEdit: (key) => memory.openEdit(key),
-    keepOpenEdit: (key, id) => memory.setOpenEdit(key, id),
-    keepEdit: (id, edit) => memory.setEdit(id, edit),
-    edit: (message, typed, content) => sendEdit(needs, message, typed, content),
-    thumbnail(key, id) {
-      const item = store.threads.get(key)?.items.find((one) => id && one.id === id);
-      return item ? thumbnailOf(ui, item, store.people) : '';
-    },
-  });
 }

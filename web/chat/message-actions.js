@@ -21,11 +21,28 @@ import { previewIn } from '../view/preview.js';
  *   'unconfirmed' | 'navigation' | 'actions' | 'contacts' | 'features'>} Needs
  */
 
+/**
+ * What makes a message a reply to this one.
+ * @param {Pick<Needs, 'ui' | 'store'>} page
+ * @param {Item} item
+ * @returns {import('../view/composer.js').Subject}
+ */
+export function replySubject({ ui, store }, item) {
+  return {
+    title: ui.t(item.to_users?.length ? 'reply.directed' : 'reply.title', {
+      name: store.people.name(item.from, keyOf(item.kind, item.target)),
+    }),
+    preview: previewIn(ui, item, store.people),
+    fields: referenceTo(item),
+    options: audienceOf(item, store.people.me.id),
+    alerts: store.people.showsMembers(item) && !item.mine ? [item.from] : [],
+  };
+}
+
 /** @param {Needs} page @returns {import('../view/thread/types.js').MessageActions} */
 export function messageActions(page) {
   const { ui, store, uploads, actions, unconfirmed } = page;
   const { t } = ui;
-  const previewOf = (/** @type {Item} */ item) => previewIn(ui, item, store.people);
 
   /** What the user can do with the pin of a message; '': nothing. */
   const pinning = (/** @type {Item} */ item) => {
@@ -33,19 +50,6 @@ export function messageActions(page) {
     if (!group?.can.edit || item.to_users?.length) return '';
     return group.pins.some(({ id }) => id === item.id) ? 'unpin' : 'pin';
   };
-
-  /** @param {Item} item */
-  function reply(item) {
-    page.views.composer?.about({
-      title: t(item.to_users?.length ? 'reply.directed' : 'reply.title', {
-        name: store.people.name(item.from, keyOf(item.kind, item.target)),
-      }),
-      preview: previewOf(item),
-      fields: referenceTo(item),
-      options: audienceOf(item, store.people.me.id),
-      alerts: store.people.showsMembers(item) && !item.mine ? [item.from] : [],
-    });
-  }
 
   /** Adds the user's reaction, or removes it. @param {Item} item @param {string} emoji */
   function react(item, emoji) {
@@ -89,7 +93,7 @@ export function messageActions(page) {
       page.views.composer?.insert(text);
       page.views.composer?.focus();
     },
-    reply,
+    reply: (item) => page.views.composer?.about(replySubject(page, item)),
     edit: (item) => beginEdit(page, item),
     react,
     remove: (items) => onWhole(items, askAndRemove),

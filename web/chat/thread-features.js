@@ -5,6 +5,7 @@
 
 import style from '../styles/conversation.css';
 import { adoptSheet } from '../view/sheets.js';
+import { replies } from './replies.js';
 import { messageModeration } from './message-moderation.js';
 import { selection } from './selection-loader.js';
 import { siteServices } from './site-services.js';
@@ -25,6 +26,7 @@ const THREAD_FEATURES = [
   // The entries of these end the menu of a message.
   selection,
   messageModeration,
+  replies,
 ];
 
 /**

@@ -38,6 +38,7 @@ const FEATURES = [
   'voice',
   'emoji',
   'reply',
+  'replies',
   'forward',
   'edit',
   'reactions',

@@ -2,7 +2,8 @@
  * The contents of replies and of forwarded messages. Pure.
  *
  * A reply carries a *quote*: a shortened copy of the *original* that it answers. The *audience* of a message is the
- * members for whom it is meant (`to_users`). Without one, all members get it.
+ * members for whom it is meant (`to_users`). Without one, all members get it. The *root* of a reply is the
+ * first message of its chain of replies.
  */
 
 import { describe, quoted, wordsOf } from './content.js';
@@ -14,8 +15,10 @@ import { abridged, objectOf } from './fields.js';
 const QUOTED_LENGTH = 200;
 /** Size of the other fields of the original in a reply, characters of JSON. */
 const QUOTED_FIELDS_SIZE = 8000;
+/** The field that names the root of a reply, unless that is its original. */
+export const ROOT = 'hy:root';
 /** The fields of a reply that name the original. */
-const QUOTE_FIELDS = ['referMsg', 'referMsgUid', 'referMsgUserId', 'referMsgStatus', 'objName'];
+const QUOTE_FIELDS = ['referMsg', 'referMsgUid', 'referMsgUserId', 'referMsgStatus', 'objName', ROOT];
 /** What replaces the quote of a recalled original, as in the node's history. */
 const RECALLED_QUOTE = { objName: 'RC:TxtMsg', referMsg: { content: '' }, referMsgStatus: 2 };
 /** Fields that concern the first sender and conversation. */
@@ -23,6 +26,16 @@ const PERSONAL = ['mentionedInfo', 'user', 'extra', 'forwardedFrom', ...QUOTE_FI
 
 /** The first cut only saves work: a character has at most two code units. @param {string} text */
 const shortened = (text) => [...text.slice(0, 2 * QUOTED_LENGTH)].slice(0, QUOTED_LENGTH).join('');
+
+/** @param {unknown} id */
+export const isMessageId = (id) => typeof id === 'string' && /^[0-7][0-9A-HJKMNP-TV-Z]{25}$/.test(id);
+
+/** The id of the root of a message; '' if it is no reply. @param {{content: any}} m @returns {string} */
+export function rootOf({ content }) {
+  const original = content?.referMsgUid;
+  if (!original || typeof original !== 'string') return '';
+  return isMessageId(content[ROOT]) ? content[ROOT] : original;
+}
 
 /** The whole text of a message; undefined if it is of another class. @param {Message} m */
 export function textOf(m) {
@@ -60,6 +73,7 @@ export function referenceTo(m) {
   const fields = { ...content, content: '', ...(what.caption && { caption: shortened(what.caption) }) };
   delete fields.format;
   return {
+    ...(isMessageId(rootOf(m)) && { [ROOT]: rootOf(m) }),
     referMsgUid: m.id,
     referMsgUserId: m.from,
     objName: type,

@@ -8,6 +8,7 @@ import { isId } from '../format.js';
 import { isShown } from '../model/content.js';
 import { HISTORY_PAGE, keyOf, KIND, parseKey } from '../model/conversation.js';
 import { correctionsOf, versionsOf } from '../model/corrections.js';
+import { isMessageId } from '../model/replies.js';
 import { MAX_PAGE, newest } from '../model/requests.js';
 import { hasAllUnread, oldestId } from '../model/thread.js';
 
@@ -15,7 +16,6 @@ import { hasAllUnread, oldestId } from '../model/thread.js';
 
 /** A conversation opens with at most this many messages, even if its first unread one is older. */
 const MAX_OPENED = 3000;
-const MESSAGE_ID = /^[0-7][0-9A-HJKMNP-TV-Z]{25}$/;
 /** Precedes the ids of all messages. */
 const FIRST_ID = '0'.repeat(26);
 /** A thread that is being loaded is checked after this time, ms. */
@@ -201,7 +201,7 @@ export class History {
 
   /** The id of a message of the open conversation. An imported quote has that of the other service. @param {string} id */
   async currentId(id) {
-    if (MESSAGE_ID.test(id) || !isId(id)) return id;
+    if (isMessageId(id) || !isId(id)) return id;
     const { kind, target } = parseKey(this.store.open);
     const found = await this.client.importedMessage(kind, target, id);
     return found?.id ?? '';
@@ -216,7 +216,7 @@ export class History {
   async reach(id) {
     const { store, client } = this;
     const c = store.conversations.get(store.open);
-    if (!c || !MESSAGE_ID.test(id)) return 'gone';
+    if (!c || !isMessageId(id)) return 'gone';
     const { key, kind, target } = c;
     const t = store.thread(key);
     if (t.loaded && t.items.some((i) => i.id === id)) return 'found';

@@ -17,6 +17,7 @@ import { DRAFTS, EDITS, MENTIONS, OPEN, REPLIES, SNAPSHOT } from './stored.js';
 
 /** @typedef {import('../view/composer.js').Subject} Subject */
 /** @typedef {{text: string, reply: Subject | null}} Draft */
+/** @typedef {Draft & {mentions: import('../model/mentions.js').Mention[]}} PanelDraft */
 
 /**
  * @typedef {{key: string, before: Draft, after: Draft, mentions: import('../model/mentions.js').Mention[]}} DraftChange
@@ -193,6 +194,16 @@ export class Memory {
   dropQuote(key) {
     const options = this.reply(key)?.options;
     this.setReply(key, options?.to ? { title: '', preview: '', fields: {}, options } : null);
+  }
+
+  /** The draft in the panel of a message's replies. @param {string} root @returns {PanelDraft} */
+  panelDraft(root) {
+    return this.#read(EDITS)[`${root} draft`] ?? { text: '', reply: null, mentions: [] };
+  }
+
+  /** @param {string} root @param {PanelDraft} draft */
+  setPanelDraft(root, draft) {
+    this.#set(EDITS, `${root} draft`, draft.text ? draft : undefined);
   }
 
   /** The edit that is in the text field of a conversation. @param {string} key */

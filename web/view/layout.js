@@ -102,20 +102,6 @@ function sideFoot(isPage) {
 
 /** @param {boolean} isPage */
 function conversation(isPage) {
-  const log = h(
-    'div',
-    { id: 'log', class: 'log', part: 'messages', role: 'log', 'aria-live': 'off', tabindex: 0 },
-    h('div', { id: 'log-head', class: 'log-head' }),
-    h('ol', { id: 'rows', class: 'rows' }),
-  );
-  const logPlace = h(
-    'div',
-    { class: 'log-place' },
-    log,
-    h('div', { id: 'log-end', class: 'log-end' }),
-    h('button', { type: 'button', id: 'pill', class: 'pill', hidden: true }),
-  );
-
   return h(
     'section',
     {
@@ -129,9 +115,25 @@ function conversation(isPage) {
     header(),
     h('div', { id: 'about', class: 'about', part: 'subject', hidden: true }),
     h('p', { id: 'reading', class: 'reading', 'aria-live': 'polite', hidden: true }),
-    logPlace,
+    logPlace(),
     h('p', { id: 'notice', class: 'notice', 'aria-live': 'polite', hidden: true }),
     composer(),
+  );
+}
+
+export function logPlace() {
+  const log = h(
+    'div',
+    { id: 'log', class: 'log', part: 'messages', role: 'log', 'aria-live': 'off', tabindex: 0 },
+    h('div', { id: 'log-head', class: 'log-head' }),
+    h('ol', { id: 'rows', class: 'rows' }),
+  );
+  return h(
+    'div',
+    { class: 'log-place' },
+    log,
+    h('div', { id: 'log-end', class: 'log-end' }),
+    h('button', { type: 'button', id: 'pill', class: 'pill', hidden: true }),
   );
 }
 
@@ -152,7 +154,7 @@ function header() {
   );
 }
 
-function composer() {
+export function composer() {
   const subject = h(
     'div',
     { id: 'subject', class: 'subject', hidden: true },

@@ -38,10 +38,10 @@ export class MentionList {
     this.ui = ui;
     this.input = input;
     this.members = members;
-    this.list = h('ul', { id: 'mentions', class: 'mentions', role: 'listbox', tabindex: 0, 'aria-label': t('mention.title'), hidden: true });
+    this.list = h('ul', { id: input.id.replace('input', 'mentions'), class: 'mentions', role: 'listbox', tabindex: 0, 'aria-label': t('mention.title'), hidden: true });
     place.append(this.list);
     input.setAttribute('aria-autocomplete', 'list');
-    input.setAttribute('aria-controls', 'mentions');
+    input.setAttribute('aria-controls', this.list.id);
     input.addEventListener('input', (e) => this.#changed(/** @type {InputEvent} */ (e)));
     for (const name of ['input', 'click']) input.addEventListener(name, () => this.update());
     input.addEventListener('input', () => this.#query() && loadMembers());
@@ -139,11 +139,11 @@ export class MentionList {
     const { t, avatar } = this.ui;
     this.list.setAttribute('aria-label', t('mention.title'));
     fill(this.list, ...this.#people.map((p, i) => h('li', {
-      id: `mention-${i}`, class: 'person', role: 'option', 'aria-selected': String(i === this.#selected),
+      id: `${this.list.id}-${i}`, class: 'person', role: 'option', 'aria-selected': String(i === this.#selected),
       onclick: () => this.#choose(p),
     }, avatar(p, { size: 'small' }), h('span', { class: 'person-name' }, p.alias || p.name),
     h('span', { class: 'person-id' }, p.id === EVERYBODY ? t('mention.all.hint') : p.alias ? p.name : distinctId(p)))));
-    if (this.#people.length) this.input.setAttribute('aria-activedescendant', `mention-${this.#selected}`);
+    if (this.#people.length) this.input.setAttribute('aria-activedescendant', `${this.list.id}-${this.#selected}`);
     else this.input.removeAttribute('aria-activedescendant');
     reveal(this.list.querySelector('[aria-selected="true"]'), this.list);
   }

@@ -143,12 +143,12 @@ class Player extends EventTarget {
   }
 }
 
-/** @type {WeakMap<Ui, Player>} */
+/** By the frame of their chat. @type {WeakMap<HTMLElement, Player>} */
 const players = new WeakMap();
 
 /** The only player of a chat. @param {Ui} ui */
 export function player(ui) {
-  const instance = players.get(ui) ?? new Player(ui);
-  players.set(ui, instance);
+  const instance = players.get(ui.frame) ?? new Player(ui);
+  players.set(ui.frame, instance);
   return instance;
 }

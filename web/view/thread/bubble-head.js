@@ -48,12 +48,13 @@ function quoteValues(ui, row, people) {
 }
 
 /** @param {Bubble} row @param {import('./types.js').Scene} scene */
-export function headValues(row, { ui, people }) {
+export function headValues(row, { ui, people, actions }) {
   const { forwardedFrom } = row.what;
   return {
     isDirected: Boolean(row.item.to_users?.length),
     author: forwardedFrom && people.name(forwardedFrom),
-    quote: quoteValues(ui, row, people),
+    // The panel of replies shows their root once.
+    quote: actions.root && row.what.quote?.id === actions.root ? null : quoteValues(ui, row, people),
   };
 }
 

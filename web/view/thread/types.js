@@ -52,6 +52,7 @@
  * @typedef {object} MessageActions
  * @property {Record<string, Body>} [classes] the bodies that features add, by their `as`
  * @property {Addition[]} [additions]
+ * @property {string} [root] only in the panel of replies: the id of the message that they answer
  * @property {(item: Item) => void} view opens a photo or a video in the viewer
  * @property {(id: string) => void} jump scrolls to a message
  * @property {() => boolean} canWrite whether the user can write in the open conversation
