@@ -26,7 +26,7 @@ webhooks='{}'
 case ${1:-} in
 marketplace)
     site=(php -q -S "127.0.0.1:$PORT" -t "$examples/marketplace/public" "$examples/marketplace/index.php")
-    webhooks="{ unread = '$SITE_URL/chat/unread', unread_delay = ${MAIL_DELAY:-10} }"
+    webhooks="{ cards = '$SITE_URL/chat/answered', unread = '$SITE_URL/chat/unread', unread_delay = ${MAIL_DELAY:-10} }"
     ;;
 help-desk | live-room)
     site=(node "$examples/$1/site.js")

@@ -18,7 +18,7 @@ site.get('/', ({ user, texts, query }, response) => {
   if (user.role === 'agent') return response.render('tickets');
 
   const article = Object.hasOwn(texts.articles, String(query.article)) ? query.article : 'shipping';
-  const greeting = model ? `${texts.greeting} ${texts.askForAgent}` : texts.greeting;
+  const greeting = model ? `${texts.greeting} ${texts.aboutAssistant}` : texts.greeting;
   response.render('article', { article: texts.articles[article], ticket: new Ticket(user, texts), greeting });
 });
 

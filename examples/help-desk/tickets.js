@@ -7,7 +7,7 @@
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { setStaff } from './chat/backend.js';
+import { offerAgent, setStaff } from './chat/backend.js';
 import { model } from './model.js';
 import { AGENTS, ASSISTANT } from './staff.js';
 import { buildTurns, suitsModel } from './turns.js';
@@ -16,10 +16,9 @@ import { buildTurns, suitsModel } from './turns.js';
 
 const QUEUE = Symbol('queue');
 const RETRY_MS = 5_000;
-const ASKS_FOR_AGENT = /\b(agent|human|a (real )?person)\b|人工(?!智能)/i;
 
 /** @param {TicketMessage} question */
-const needsAgent = (question) => !suitsModel(question) || ASKS_FOR_AGENT.test(question.text);
+const needsAgent = (question) => question.wantsAgent || !suitsModel(question);
 
 /** Whether the chat has refused to quote a message, for example a recalled one. @param {{kind?: string}} error */
 const refusesQuote = ({ kind }) => kind === 'not_found' || kind === 'not_allowed';
@@ -37,6 +36,8 @@ export class Ticket {
   #topic = null;
   /** @type {(() => Promise<unknown>) | undefined} */
   #deleteHandover;
+  /** Deletes the card that offers an agent. @type {(() => Promise<unknown>) | undefined} */
+  #deleteOffer;
 
   /**
    * @param {{id: string, name: string}} visitor
@@ -76,6 +77,7 @@ export class Ticket {
       try {
         const turns = buildTurns(await recentTexts(), questions);
         await stream(model.ask(Object.values(this.texts.articles), turns));
+        this.#replaceOffer(await offerAgent(this));
       } catch (error) {
         console.error(`The assistant cannot answer ${this.id}: ${error.message}`);
         await this.#handOver();
@@ -103,9 +105,15 @@ export class Ticket {
     });
   }
 
-  /** "An agent, please" does not replace the question before it. @param {TicketMessage} question */
-  #noteTopic({ id, text }) {
-    const isQuestion = text.trim() !== '' && !ASKS_FOR_AGENT.test(text);
+  /** Only the newest answer has the card below it. @param {() => Promise<unknown>} [deleteNewOffer] */
+  #replaceOffer(deleteNewOffer) {
+    this.#deleteOffer?.().catch(console.error);
+    this.#deleteOffer = deleteNewOffer;
+  }
+
+  /** "Talk to a person" does not replace the question before it. @param {TicketMessage} question */
+  #noteTopic({ id, text, wantsAgent }) {
+    const isQuestion = text.trim() !== '' && !wantsAgent;
     if (isQuestion || !this.#topic) this.#topic = id;
   }
 
@@ -117,6 +125,7 @@ export class Ticket {
     for (;;) {
       try {
         this.#deleteHandover = await this.#moveTo(QUEUE, { text: this.texts.handedOver, replyTo: this.#topic });
+        this.#replaceOffer(undefined);
         return;
       } catch (error) {
         if (this.#topic && refusesQuote(error)) {

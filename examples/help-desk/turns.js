@@ -1,7 +1,14 @@
 /** Turns the messages of a ticket into the conversation that a language model gets. */
 
 /**
- * @typedef {{id: string, from: string, text: string}} TicketMessage newer ones have greater ids
+ * @typedef {object} TicketMessage
+ * @property {string} id newer messages have greater ones
+ * @property {string} from
+ * @property {string} text
+ * @property {boolean} [wantsAgent] the visitor has just selected "Talk to a person"
+ * @property {object} [card] a stored message that offers this button
+ * @property {object} [answer] a stored click on it
+ *
  * @typedef {{role: 'user' | 'assistant', content: string}} Turn
  */
 
@@ -29,7 +36,8 @@ export function buildTurns(history, questions) {
   // Answers can be of any length, because they are not from strangers.
   const isUsable = (/** @type {TicketMessage} */ message) =>
     message.from === visitor ? suitsModel(message) : message.text.trim() !== '';
-  const messages = [...earlier, ...questions].filter(isUsable).slice(-MAX_MESSAGES);
+  const spoken = earlier.filter(({ card, answer }) => !card && !answer);
+  const messages = [...spoken, ...questions].filter(isUsable).slice(-MAX_MESSAGES);
   const start = messages.findIndex(({ from }) => from === visitor);
 
   /** @type {Turn[]} */

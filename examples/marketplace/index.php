@@ -3,6 +3,7 @@
 
 require __DIR__ . '/site.php';
 require __DIR__ . '/mail.php';
+require __DIR__ . '/offers.php';
 require __DIR__ . '/chat/backend.php';
 
 switch ($_SERVER['REQUEST_METHOD'] . ' ' . parse_url($_SERVER['REQUEST_URI'], PHP_URL_PATH)) {
@@ -31,19 +32,22 @@ switch ($_SERVER['REQUEST_METHOD'] . ' ' . parse_url($_SERVER['REQUEST_URI'], PH
         require __DIR__ . '/chat/token.php';
         break;
     case 'POST /chat/prepare':
-        // The session names the buyer, and the listing its seller. So nobody can enter the conversation of others.
-        $buyer = current_user() ?? refuse(401);
-        $listing = requested_listing();
-        $seller = $listing['seller'];
-        can_buy($buyer, $listing) or refuse(403);
+        [$listing, $buyer, $seller] = requested_deal();
         require __DIR__ . '/chat/prepare.php';
         break;
+    case 'POST /chat/offer':
+        [$listing, $buyer, $seller] = requested_deal();
+        $offer = create_offer($listing, requested_amount());
+        $texts = TEXTS[language()];
+        require __DIR__ . '/chat/prepare.php';
+        require __DIR__ . '/chat/offer.php';
+        header("Location: /listing?listing={$listing['id']}", true, 303);
+        break;
+    case 'POST /chat/answered':
+        receive_webhook(__DIR__ . '/chat/answered.php');
+        break;
     case 'POST /chat/unread':
-        try {
-            require __DIR__ . '/chat/unread.php';
-        } catch (Hongyan\WebhookError) {
-            refuse(401);
-        }
+        receive_webhook(__DIR__ . '/chat/unread.php');
         break;
 
     case 'GET /site.css':

@@ -79,6 +79,24 @@ function can_buy(array $user, array $listing): bool
     return $user['id'] !== $listing['seller']['id'];
 }
 
+/** The session names the buyer, and the listing its seller. So nobody can enter the conversation of others. */
+function requested_deal(): array
+{
+    $buyer = current_user() ?? refuse(401);
+    $listing = requested_listing();
+    can_buy($buyer, $listing) or refuse(403);
+    return [$listing, $buyer, $listing['seller']];
+}
+
+function receive_webhook(string $handler): void
+{
+    try {
+        require $handler;
+    } catch (Hongyan\WebhookError) {
+        refuse(401);
+    }
+}
+
 /** What cards show of a listing, on the site and in the chat. */
 function summary(array $listing): array
 {

@@ -34,6 +34,8 @@ const SCENES = {
     const bo = await site.visit('/inbox', 'bo', inWindow(680));
     await bo.page.locator('.chat-item', { hasText: 'still for sale' }).click();
     await write(bo, 'Yes. You can try it on Saturday.');
+    await (await site.session('ann')).post('/chat/offer?listing=1', { amount: '220' });
+    await bo.page.getByRole('button', { name: 'Accept' }).waitFor();
     return bo;
   },
 
@@ -42,7 +44,7 @@ const SCENES = {
     await visitor.page.locator('hongyan-chat [part=button]').click();
     await write(visitor, 'When will my order arrive?');
     await visitor.message('three working days').waitFor();
-    await write(visitor, 'Can I talk to an agent?');
+    await visitor.page.getByRole('button', { name: 'Talk to a person' }).click();
 
     const ann = await site.visit('/', 'ann');
     await ann.page.locator('.chat-item').click();

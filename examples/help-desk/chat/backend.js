@@ -1,6 +1,6 @@
 /** The back end of the chat. A ticket is a conversation of the visitor and those who answer. */
 
-import { Hongyan } from '../../../sdk/js/hongyan.js'; // in your project: 'hongyan'
+import { Hongyan, answerOf } from '../../../sdk/js/hongyan.js'; // in your project: 'hongyan'
 import { Backend, messageText } from '../../../sdk/js/server/index.js'; // in your project: 'hongyan/server'
 import { ASSISTANT, STAFF } from '../staff.js';
 
@@ -26,6 +26,13 @@ export async function setStaff({ id }, staff, notice) {
   return () => messages.delete({ conversation: id, id: sent.id });
 }
 
+/** Sends a card with the button that asks for an agent. Returns a function that deletes it. */
+export async function offerAgent({ id, texts }) {
+  const card = { buttons: [{ id: 'agent', label: texts.askForAgent }] };
+  const sent = await messages.send({ conversation: id, from: ASSISTANT.id, text: texts.offerAgent, card });
+  return () => messages.delete({ conversation: id, id: sent.id });
+}
+
 /** The assistant is a client like any other. It gets the messages of a ticket while it is a member. */
 export function startAssistant(tickets) {
   const client = new Hongyan({ url: hongyan.url, getToken: () => chatToken(ASSISTANT) });
@@ -38,7 +45,8 @@ export function startAssistant(tickets) {
     const recentTexts = async () => (await messages.list({ conversation: target, limit: 20 })).messages.toReversed();
     const stream = (pieces) => client.stream({ kind, target }).writeAll(pieces);
     client.read(kind, target).catch(console.error);
-    ticket.answer({ ...message, text: messageText(message) }, { recentTexts, stream });
+    const wantsAgent = answerOf(message)?.button === 'agent';
+    ticket.answer({ ...message, text: messageText(message), wantsAgent }, { recentTexts, stream });
   });
   return client.connect(chatToken(ASSISTANT));
 }

@@ -33,6 +33,13 @@ describe('the turns', () => {
     assert.deepEqual(contentsOf(stored('Q1', ' \n', long, 'Q2'), 'Q2'), ['Q1\n\nQ2']);
   });
 
+  test('leave out the card that offers an agent, and clicks on it', () => {
+    const history = stored('Q1', 'A1', 'More help?', 'Q: a person', 'Q2');
+    history[2].card = {};
+    history[3].answer = {};
+    assert.deepEqual(contentsOf(history, 'Q2'), ['Q1', 'A1', 'Q2']);
+  });
+
   test('keep a long answer', () => {
     const long = 'A'.repeat(8000);
     assert.deepEqual(contentsOf(stored('Q1', long, 'Q2'), 'Q2'), ['Q1', long, 'Q2']);

@@ -5,6 +5,7 @@ import { createHmac } from 'node:crypto';
 import { EventEmitter, once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { after, afterEach, before, describe } from 'node:test';
+import { cardOf } from '../../../sdk/js/hongyan.js';
 import { Backend } from '../../../sdk/js/server/index.js';
 import { needs } from '../../support/needs.js';
 import { client, text } from '../../support/sdk-client.js';
@@ -106,6 +107,16 @@ describe('the marketplace', { skip: needs('php') }, () => {
   before(async () => (site = await ExampleSite.start('marketplace', { MAIL_DELAY: '0.1' })));
   after(() => site?.drain());
 
+  /** Calls a webhook of the site as a node does, and returns the status. */
+  async function deliverEvent(path, event, { secret = site.node.secret, age = 0 } = {}) {
+    const { id } = event;
+    const body = JSON.stringify([event]);
+    const time = Math.floor(Date.now() / 1000) - age;
+    const signature = createHmac('sha256', secret).update(`${id}.${time}.${body}`).digest('base64');
+    const headers = { 'webhook-id': id, 'webhook-timestamp': time, 'webhook-signature': `v1,old v1,${signature}` };
+    return (await fetch(site.origin + path, { method: 'POST', headers, body })).status;
+  }
+
   it('a buyer asks about a listing, and the seller gets a mail and answers', async () => {
     const question = '<b>Is it new?</b>';
     const ann = await site.visit('/listing?listing=1', 'ann', PHONE);
@@ -133,6 +144,43 @@ describe('the marketplace', { skip: needs('php') }, () => {
     await Promise.all([ann.leave(), bo.leave()]);
   });
 
+  it('a buyer makes an offer, which only the seller can accept', async () => {
+    const [bo, ann] = await Promise.all([site.visit('/listing?listing=5', 'bo'), site.visit('/inbox', 'ann')]);
+    await bo.page.getByLabel('Your price in €').fill('20');
+    await bo.page.getByRole('button', { name: 'Make an offer' }).click();
+    const offer = 'I offer €20 for “Desk lamp”.';
+    await bo.message(offer).getByRole('button', { name: 'Accept', disabled: true }).waitFor();
+
+    await ann.page.locator('.chat-item', { hasText: offer }).click();
+    await ann.message(offer).getByRole('button', { name: 'Accept' }).click();
+    for (const person of [ann, bo]) {
+      await person.message(offer).getByText('Offer accepted').waitFor();
+      assert.equal(await person.page.getByRole('button', { name: 'Decline' }).count(), 0);
+    }
+    await Promise.all([ann.leave(), bo.leave()]);
+  });
+
+  it('an offer needs a buyer and a price, and the first decision counts', async (t) => {
+    const [nobody, ann, bo] = await Promise.all([site.session(), site.session('ann'), site.session('bo')]);
+    const offer = async (session, amount) => (await session.post('/chat/offer?listing=6', { amount })).status;
+    assert.equal(await offer(nobody, '10'), 401);
+    assert.equal(await offer(ann, '10'), 403);
+    assert.equal(await offer(bo, '-1'), 400);
+    assert.equal(await offer(bo, '10'), 303);
+
+    const seller = await connect(t, site, ann);
+    const stored = async () => (await seller.history(GROUP, 'listing-6-bo')).messages.find(cardOf);
+    const message = await until(stored, 'the offer');
+    await seller.answer(message, { button: 'decline' });
+    await until(async () => cardOf(await stored()).closed, 'the offer is closed');
+
+    const card = { id: message.id, conversation: 'listing-6-bo' };
+    const late = { event: 'card.answered', id: 'late', button: 'accept', data: cardOf(message).data, card };
+    assert.equal(await deliverEvent('/chat/answered', late, { secret: 'another' }), 401);
+    assert.equal(await deliverEvent('/chat/answered', late), 200);
+    assert.equal(cardOf(await stored()).note, 'Offer declined');
+  });
+
   it('signing out ends the chat of another tab', () => signOutBesideAnotherTab(site, '/inbox', 'cy'));
 
   it('only a buyer who has signed in begins a conversation, and only about a listing', async (t) => {
@@ -148,13 +196,9 @@ describe('the marketplace', { skip: needs('php') }, () => {
   });
 
   it('only a signed and recent event causes a mail, and a repeated one no second mail', async () => {
-    async function deliver(id, words, { secret = site.node.secret, age = 0 } = {}) {
-      const message = { from: 'ann', text: words };
-      const body = JSON.stringify([{ id, user: 'cy', subject: { title: 'Camera' }, message }]);
-      const time = Math.floor(Date.now() / 1000) - age;
-      const signature = createHmac('sha256', secret).update(`${id}.${time}.${body}`).digest('base64');
-      const headers = { 'webhook-id': id, 'webhook-timestamp': time, 'webhook-signature': `v1,old v1,${signature}` };
-      return (await fetch(`${site.origin}/chat/unread`, { method: 'POST', headers, body })).status;
+    function deliver(id, words, options) {
+      const event = { id, user: 'cy', subject: { title: 'Camera' }, message: { from: 'ann', text: words } };
+      return deliverEvent('/chat/unread', event, options);
     }
 
     assert.equal(await deliver('1', 'Wrong secret', { secret: 'another' }), 401);
@@ -244,8 +288,10 @@ describe('the help desk', () => {
 
     await visitor.page.getByRole('link', { name: 'Returns' }).click();
     await visitor.page.getByRole('heading', { name: 'Returns' }).waitFor();
-    await visitor.say('An agent, please');
+    const askForAgent = visitor.page.getByRole('button', { name: 'Talk to a person' });
+    await askForAgent.click();
     await hasMembers(site, ticket, ['ann', 'bo', 'visitor']);
+    await askForAgent.waitFor({ state: 'detached' });
 
     await visitor.message(HANDED_OVER).waitFor();
 
@@ -305,7 +351,15 @@ describe('the help desk', () => {
     await visitor.send(text('Can I return it?', ticket, { kind: GROUP }));
     reader.emit('has written again');
 
-    await until(passes(async () => assert.deepEqual(await lastTexts(visitor, ticket, 1), ['Within 30 days.'])));
+    // Only the newest answer keeps its card.
+    const texts = ['Can I return it?', 'Good morning!', 'Hello', 'Within 30 days.'];
+    await until(
+      passes(async () => {
+        const shown = (await visitor.history(GROUP, ticket)).messages.filter((message) => !message.recalled);
+        assert.equal(cardOf(shown.pop())?.text, 'Do you need more help?');
+        assert.deepEqual(shown.map(({ content }) => content.content).sort(), texts);
+      }),
+    );
     const turns = requests.at(-1).messages.slice(1);
     assert.deepEqual(
       turns.map(({ content }) => content),
@@ -332,7 +386,7 @@ describe('the help desk', () => {
       OscillatorNode.prototype.stop = () => {};
     });
     // The first of two tickets shows that the chat is connected.
-    await rowOf(bo, (await ask(t, site, 'A human, please')).ticket).waitFor();
+    await rowOf(bo, (await ask(t, site, 'Is anybody there?')).ticket).waitFor();
 
     const { visitor, ticket, message } = await ask(t, site, 'Where is parcel 4711?');
     const row = rowOf(bo, ticket);

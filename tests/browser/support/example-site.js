@@ -62,7 +62,11 @@ export class ExampleSite extends NodeProcess {
 
     await request('GET', '/');
     if (account) assert.equal((await request('POST', '/sign-in', new URLSearchParams({ account }))).status, 303);
-    return { cookies, get: (path) => request('GET', path), post: (path) => request('POST', path) };
+    return {
+      cookies,
+      get: (path) => request('GET', path),
+      post: (path, form) => request('POST', path, form && new URLSearchParams(form)),
+    };
   }
 }
 
