@@ -8,11 +8,12 @@ use hongyan_api_framework::call;
 use hongyan_api_framework::error::ApiError;
 use hongyan_config::Config;
 use hongyan_core::{
-    model::{Conversation, Kind, UserKey},
+    model::{Conversation, Kind, MessageId, UserKey},
     read,
 };
 use hongyan_hub::{Hub, apps::SharedApps, peer_calls::PeerCalls, supervisor::Supervisor, usage::Usage};
 use hongyan_interfaces::files::FileStore;
+use hongyan_support::permits::Permits;
 use std::{collections::BTreeSet, ops::Deref, sync::Arc};
 
 /// The state and the background work of these calls.
@@ -28,6 +29,8 @@ pub struct Services {
     pub(crate) files: Arc<dyn FileStore>,
     /// The keys of plain messages.
     pub(crate) keys: Arc<keys::Keys>,
+    /// A lock for each message that a plain call is changing.
+    pub(crate) changes: Permits<MessageId, 1>,
     /// The users of each app in the order of their registration, for lists.
     pub(crate) registrations: Arc<Registrations>,
 }
@@ -49,6 +52,7 @@ impl Services {
             usage: Usage::new(hub, peers),
             files,
             keys: keys::Keys::new(hub),
+            changes: Permits::default(),
             registrations: Arc::default(),
         })
     }

@@ -33,6 +33,9 @@ pub fn plain(services: &Arc<Services>) -> Vec<Subject> {
             plain::messages::sending: SendMessage;
             plain::messages: List, Edit, Delete;
         }
+        "Cards" {
+            plain::messages::cards: Close;
+        }
         "Polls" {
             plain::messages::polls: Get;
         }

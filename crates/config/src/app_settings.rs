@@ -79,6 +79,7 @@ pub static SETTINGS: &[AppSetting] = &[
     setting("webhooks.contacts", Type::Text),
     setting("webhooks.reports", Type::Text),
     setting("webhooks.changes", Type::Text),
+    setting("webhooks.cards", Type::Text),
     setting("webhooks.unread", Type::Text),
     setting("webhooks.unread_delay", Type::Number),
     setting("webhooks.before_send", Type::Text),

@@ -61,11 +61,13 @@ pub enum Hook {
     Unread,
     /// A message was recalled, deleted or edited, or a user was blocked or reported.
     Changes,
+    /// A user has answered a card.
+    Cards,
 }
 
 impl Hook {
     /// All kinds.
-    pub const ALL: [Self; 8] = [
+    pub const ALL: [Self; 9] = [
         Self::Messages,
         Self::Presence,
         Self::Rooms,
@@ -74,6 +76,7 @@ impl Hook {
         Self::Reports,
         Self::Unread,
         Self::Changes,
+        Self::Cards,
     ];
 
     /// Its name in the configuration and in metrics.
@@ -88,6 +91,7 @@ impl Hook {
             Self::Reports => "reports",
             Self::Unread => "unread",
             Self::Changes => "changes",
+            Self::Cards => "cards",
         }
     }
 }
@@ -131,6 +135,8 @@ pub struct Settings {
     pub reports: String,
     /// URL for [`Hook::Changes`].
     pub changes: String,
+    /// URL for [`Hook::Cards`].
+    pub cards: String,
     /// URL for [`Hook::Unread`].
     pub unread: String,
     /// How long a message has to be unread before `unread` reports it, in seconds. 0.1..=86,400.
@@ -177,6 +183,7 @@ impl Default for Settings {
             contacts: String::new(),
             reports: String::new(),
             changes: String::new(),
+            cards: String::new(),
             unread: String::new(),
             unread_delay: Duration::from_secs(300),
             before_send: String::new(),
@@ -211,6 +218,7 @@ impl Settings {
             Hook::Reports => &self.reports,
             Hook::Unread => &self.unread,
             Hook::Changes => &self.changes,
+            Hook::Cards => &self.cards,
             Hook::BeforeSend => &self.before_send,
         };
         (!url.is_empty()).then_some(url.as_str())

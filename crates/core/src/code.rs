@@ -68,6 +68,8 @@ pub enum Code {
     CheckFailed,
     /// A mask of the app refuses the text.
     Contains(MaskKind),
+    /// The card takes no more answers.
+    CardClosed,
 }
 
 impl Code {
@@ -102,6 +104,7 @@ impl Code {
         Self::CallOver,
         Self::NoRelay,
         Self::CheckFailed,
+        Self::CardClosed,
     ];
 
     /// All codes that clients can get.
@@ -216,6 +219,7 @@ impl Code {
             Self::CallOver => ("call_over", 4403, 403),
             Self::NoRelay => ("no_relay", 4400, 400),
             Self::CheckFailed => ("check_failed", 1013, 503),
+            Self::CardClosed => ("card_closed", 4403, 403),
             Self::Contains(kind) => (kind.code(), 4403, 403),
         }
     }

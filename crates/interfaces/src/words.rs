@@ -20,6 +20,9 @@ pub trait WordFilter: Send + Sync {
     /// Checks a plain text. Adds what it hides to `masked`.
     fn check_text(&self, app: &str, text: &str, masked: &mut Masked) -> Verdict<String>;
 
+    /// Checks a plain text for sensitive words, but not with the masks.
+    fn check_words(&self, app: &str, text: &str) -> Verdict<String>;
+
     /// The name of an uploaded file without what the masks find. Masks that refuse only hide here.
     fn mask_file_name(&self, app: &str, name: String) -> String;
 }

@@ -5,7 +5,7 @@
 //! stored.
 
 use super::{Receivers, direct};
-use crate::context::Context;
+use crate::{context::Context, plain::messages::cards::NewCard};
 use hongyan_api_framework::{
     call::{Outcome, call},
     error::{ApiError, Code},
@@ -181,6 +181,8 @@ call! {
         id: MessageUid = "messageUID",
         /// `seq` of the last call of `message/stream/append`, or 0 if there was none.
         seq: Number<0, { u32::MAX as u64 - 1 }> = "seq",
+        /// A card for the finished text, as in `api/messages/send`.
+        card: Option<NewCard> = "card",
     }
     response: {}
 }
@@ -198,9 +200,12 @@ impl Finish {
         };
         let stream = in_order(&context.hub, complete).await?;
 
-        if let Some((from, message)) =
+        if let Some((from, mut message)) =
             stream.and_then(|stream| streams::message(&stream, streams::Completion::Normal))
         {
+            if let Some(card) = &self.card {
+                card.add_to(&context, &from, &mut message).await?;
+            }
             context.call(from, Request::Send(message)).await?;
         }
         Ok(Fields::none())

@@ -1,7 +1,10 @@
 //! Finds the uploaded files in the content of a message.
 
 use super::Id;
-use crate::model::json;
+use crate::{
+    interactive::{card, is_text},
+    model::json,
+};
 
 /// Hexadecimal digits in the id of a file.
 const ID_DIGITS: usize = 32;
@@ -21,7 +24,7 @@ pub fn link_members(class: &str) -> &'static [&'static str] {
     }
 }
 
-/// Whether messages of this class can have files.
+/// Whether messages of this class can have files, apart from the picture of a card.
 #[must_use]
 pub fn has_links(class: &str) -> bool {
     !link_members(class).is_empty()
@@ -30,6 +33,9 @@ pub fn has_links(class: &str) -> bool {
 /// The links in a content of this class.
 #[must_use]
 pub fn links_in(class: &str, content: &str) -> Vec<String> {
+    if is_text(class) {
+        return card::picture_in(content).into_iter().collect();
+    }
     if !has_links(class) {
         return Vec::new();
     }

@@ -19,6 +19,7 @@ use super::{
     removals,
 };
 use crate::{
+    interactive::card::Card,
     log::{Amend, Amended, Body, Concerned, FactKey, FactValue, GroupSetting, Item, Table},
     model::{ConversationId, Flags, Kind, Message, MessageId, Timestamp, UserId, UserKey},
     read::{
@@ -105,18 +106,22 @@ impl Revision {
     }
 }
 
-/// Whether an item can begin or end a use. It does not parse the content, so it is cheap enough for every
-/// message.
+/// Whether an item can begin or end a use. It parses only the contents of cards, so it is cheap enough for
+/// every message.
 #[must_use]
 pub fn is_relevant(item: &Item) -> bool {
     match &item.body {
         Body::Message(message) if message.is_imported() => message.flags.has(Flags::RECALLED),
-        Body::Message(message) => has_links(&message.class),
+        Body::Message(message) => has_links(&message.class) || has_picture_card(message),
         Body::Amendment(amendment) => matches!(amendment.change, Amend::Edit(_) | Amend::Erased),
         Body::Recall(_) => true,
         Body::Fact(key, _) => matches!(key, FactKey::Group(GroupSetting::Subject, _)),
         Body::Read(_) | Body::Membership(_) | Body::Event(_) | Body::Unreadable => false,
     }
+}
+
+fn has_picture_card(message: &Message) -> bool {
+    Card::of(message).is_some_and(|(card, _)| card.picture.is_some())
 }
 
 /// The sender of the message that an item is, edits or recalls. For a subject, its group.

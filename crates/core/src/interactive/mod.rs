@@ -4,6 +4,8 @@
 //! cannot collide with the fields of applications. The text says the same in words, for clients that do not
 //! know the field, for notifications and for the search.
 
+pub mod answer;
+pub mod card;
 pub mod poll;
 pub mod preview;
 

@@ -240,7 +240,7 @@ async fn ask_back_end(session: &Session, r: u64, message: &mut Outgoing) -> Resu
 ///
 /// The state machine normally drops the repeated message as a duplicate. But if the copy is deleted before
 /// that, it sends the message, which must then not have the refused text.
-async fn restore_stored(session: &Session, message: &mut Outgoing) -> bool {
+pub(super) async fn restore_stored(session: &Session, message: &mut Outgoing) -> bool {
     let user = &session.client.user;
     let conversation = ConversationId::of(message.kind, user.app(), user.id(), &message.to);
     let id = MessageId::of(user, message.cid);

@@ -6,6 +6,7 @@
 //!
 //! Invariant: the inputs that [`process`] returns have the order of their frames.
 
+mod answers;
 mod calls;
 pub(crate) mod checks;
 pub(crate) mod contacts;

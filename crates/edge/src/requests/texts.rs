@@ -4,7 +4,7 @@
 //! A *sensitive word* is either replaced or blocks its request. `before_send` asks the app's back end, which
 //! can also change or refuse a text.
 
-use super::checks;
+use super::{checks, interactive};
 use crate::{
     protocol::{
         NewMessage,
@@ -43,6 +43,8 @@ pub(super) fn plain_texts<'a>(
 pub(super) fn filter(session: &Session, r: u64, (_, texts): Texts<'_>) -> Result<(), ClientError> {
     for text in texts {
         match text {
+            // `interactive::check` refuses an answer or replaces all its texts.
+            Text::Message(message) if interactive::has_answer(&message.content) => {}
             Text::Message(message) => {
                 if let Some(push) = &mut message.push {
                     plain(session, &mut push.text)?;
@@ -165,8 +167,14 @@ pub(crate) fn plain<T: AsRef<str> + From<String>>(
     apply(verdict, text)
 }
 
+/// Applies the sensitive words to a plain text, but not the masks.
+pub(super) fn words_only(session: &Session, text: &mut String) -> Result<(), ClientError> {
+    let verdict = session.edge.features.words.check_words(session.client.user.app(), text);
+    apply(verdict, text).map(drop)
+}
+
 /// A replacement can be much longer than its word. The additional bytes count for the writer's rate limit.
-fn charge_growth(session: &Session, before: usize, after: usize) {
+pub(super) fn charge_growth(session: &Session, before: usize, after: usize) {
     session.quota.frames.lock().charge_bytes(after.saturating_sub(before));
 }
 

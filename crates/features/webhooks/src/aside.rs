@@ -61,7 +61,7 @@ pub(super) struct SetAside {
     /// The name of a report.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     report: Option<Arc<str>>,
-    /// What an event of `changes` is about, unless it is a report.
+    /// What an event of `changes` or `cards` is about, unless it is a report.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub change: Option<Arc<Change>>,
     /// The body of any other event.
@@ -170,7 +170,7 @@ impl Webhooks {
                 Err(_) => sleep(WRITE_RETRY_PAUSE).await,
             }
         };
-        if matches!(webhook, Hook::Messages | Hook::Reports | Hook::Unread | Hook::Changes) {
+        if matches!(webhook, Hook::Messages | Hook::Reports | Hook::Unread | Hook::Changes | Hook::Cards) {
             endpoint.retry_later(name, 0);
         }
     }
@@ -239,7 +239,7 @@ impl Webhooks {
         match payload {
             Some(payload) => self.post(app, hook, &payload).await.map_err(|failure| failure.text)?,
             // The message has been read meanwhile, or the change is obsolete, for example after an erasure.
-            None if matches!(hook, Hook::Unread | Hook::Changes) => {}
+            None if matches!(hook, Hook::Unread | Hook::Changes | Hook::Cards) => {}
             None => return Err("the message was deleted".into()),
         }
         self.discard(app, name).await?;

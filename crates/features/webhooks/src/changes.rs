@@ -1,4 +1,5 @@
-//! The events of the webhook `changes`: recalls, deletions, edits and blocks.
+//! The events of the webhook `changes`: recalls, deletions, edits and blocks. Those of [`cards`] wait in the
+//! same form.
 //!
 //! A [`Change`] has only ids. The text of an edit is read before each attempt, so no queue keeps it beyond a
 //! recall or an erasure.
@@ -7,11 +8,12 @@
 //! used).
 
 use super::{
-    Webhooks,
+    Webhooks, cards,
     events::{self, Event, Source},
     request::Payload,
 };
 use hongyan_core::{
+    interactive::answer::Answer,
     log::{self, Amend, Body, Item},
     model::{ConversationId, Kind, MessageId, Timestamp, UserId},
     read::{self, View},
@@ -26,7 +28,7 @@ use std::{sync::Arc, time::Duration};
 /// Within this time, a node hears of the messages that a linked peer has accepted.
 const PEER_DELAY: Duration = Duration::from_secs(2);
 
-/// What an event of `changes` is about. The record of an event that is set aside contains it.
+/// What an event is about. The record of an event that is set aside contains it.
 #[derive(Serialize, Deserialize)]
 pub(super) struct Change {
     at: Timestamp,
@@ -38,6 +40,7 @@ enum Action {
     Recall { message: MessageName, is_admin: bool, is_delete: bool },
     Edit { message: MessageName },
     Block { user: Arc<str>, other: Arc<str>, is_blocked: bool },
+    Answer { message: MessageName },
 }
 
 /// The ids with which the server API names a message.
@@ -96,7 +99,7 @@ impl MessageName {
     }
 }
 
-/// The event of a recall or an edit. `None` for other items.
+/// The event of a recall, an edit or an answer. `None` for other items.
 pub(super) fn of_item(item: &Item) -> Option<Event> {
     let about = item.concerned();
     let mut payer = about.user.0;
@@ -129,6 +132,16 @@ pub(super) fn of_item(item: &Item) -> Option<Event> {
             };
             let id = derived_id(item, &edit.at.0.to_be_bytes()).with_time(edit.at);
             (id, Action::Edit { message })
+        }
+        Body::Message(answer) if Answer::of(answer).is_some() => {
+            let message = MessageName {
+                id: about.message,
+                kind: answer.kind,
+                from: answer.from.id().into(),
+                to: answer.to.clone(),
+            };
+            // Several nodes can store the same answer.
+            (derived_id(item, &[]).with_time(about.message.time()), Action::Answer { message })
         }
         _ => return None,
     };
@@ -163,13 +176,15 @@ impl Change {
     /// The users whose erasure ends the event.
     pub fn users(&self) -> Vec<&str> {
         match &self.action {
-            Action::Recall { message, .. } | Action::Edit { message } => vec![&message.from],
+            Action::Recall { message, .. } | Action::Edit { message } | Action::Answer { message } => {
+                vec![&message.from]
+            }
             Action::Block { user, other, .. } => vec![user, other],
         }
     }
 
     /// The request for the event with this id. `None` if one of its users was erased, or the text of an edit
-    /// is no longer stored.
+    /// or an answer is no longer stored.
     pub fn payload(&self, view: View<'_>, app: &str, id: MessageId) -> Result<Option<Payload>> {
         for user in self.users() {
             if view.store.erasure(UserId::in_app(app, user))? >= Some(self.at) {
@@ -185,6 +200,11 @@ impl Change {
             Action::Edit { message } => {
                 let Some(message) = message.edited_json(view, app, self.at)? else { return Ok(None) };
                 json!({ "event": "message.edited", "message": message })
+            }
+            Action::Answer { message } => {
+                let Some(item) = message.read(view, app)? else { return Ok(None) };
+                let Some(entry) = cards::entry(view, &item)? else { return Ok(None) };
+                entry
             }
             Action::Block { user, other, is_blocked } => {
                 let name = if *is_blocked { blocks::BLOCKED } else { blocks::UNBLOCKED };

@@ -258,8 +258,10 @@ impl Webhooks {
     /// Whether this node must not send for now, because it may not know that access was revoked or a user was
     /// erased.
     fn must_hold(&self, endpoint: &Endpoint) -> bool {
-        let sends_content =
-            matches!(endpoint.hook, Hook::Messages | Hook::Reports | Hook::Unread | Hook::Changes);
+        let sends_content = matches!(
+            endpoint.hook,
+            Hook::Messages | Hook::Reports | Hook::Unread | Hook::Changes | Hook::Cards
+        );
         self.hub.is_suspended() || (sends_content && self.hub.may_lack_erasures())
     }
 
@@ -378,6 +380,7 @@ fn has_event(item: &Item, endpoint: &Endpoint, with_server: bool) -> bool {
         (Body::Message(message), Hook::Unread) => {
             *message.from.app() == *endpoint.app && reminders::concerns(message)
         }
+        (Body::Message(message), Hook::Cards) => *message.from.app() == *endpoint.app,
         (Body::Recall(recall), Hook::Changes) => *recall.from.app() == *endpoint.app,
         (Body::Amendment(amendment), Hook::Changes) => *amendment.by.app() == *endpoint.app,
         (Body::Event(event), hook) => event.app == endpoint.app && events::hook_of(event) == hook,

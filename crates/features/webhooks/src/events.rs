@@ -52,7 +52,7 @@ pub(super) enum Source {
     Report(Arc<str>),
     /// The conversation of a message that may be unread. Who has not read it is decided before each attempt.
     Unread(ConversationId),
-    /// A recall, an edit or a block.
+    /// A recall, an edit, a block, or the answer to a card.
     Change(Arc<Change>),
 }
 
@@ -115,7 +115,7 @@ impl Event {
         if let Body::Event(event) = &item.body {
             return Self::of_logged(event);
         }
-        if hook == Hook::Changes {
+        if matches!(hook, Hook::Changes | Hook::Cards) {
             return changes::of_item(&item);
         }
 

@@ -10,16 +10,18 @@
 //! | `presence` | events of sessions, including those of lost nodes |
 //! | `unread` | events of messages that stay unread |
 //! | `changes` | events of recalls, deletions, edits and blocks |
+//! | `cards` | events of answers to cards |
 //! | `before_send`, `answer` | the check of a message |
 //! | `status`, `trial` | what operators see, and their test requests |
 //!
-//! The log is the queue of `messages`, `changes`, `contacts`, `reports` and `unread`: each has a reader. The
-//! events of `presence` and `rooms` wait in memory.
+//! The log is the queue of `messages`, `changes`, `cards`, `contacts`, `reports` and `unread`: each has a
+//! reader. The events of `presence` and `rooms` wait in memory.
 
 mod ahead;
 mod answer;
 mod aside;
 mod before_send;
+mod cards;
 mod changes;
 mod delivery;
 mod endpoint;
@@ -386,6 +388,7 @@ fn reader_name(app: &str, hook: Hook) -> Option<String> {
         Hook::Reports => Some(format!("reports/{app}")),
         Hook::Unread => Some(format!("unread/{app}")),
         Hook::Changes => Some(format!("changes/{app}")),
+        Hook::Cards => Some(format!("cards/{app}")),
         Hook::Presence | Hook::Rooms | Hook::BeforeSend => None,
     }
 }

@@ -109,9 +109,13 @@ fn new_nonce() -> Result<String, Failure> {
 const fn content_type(hook: Hook) -> &'static str {
     match hook {
         Hook::Messages | Hook::BeforeSend => "application/x-www-form-urlencoded",
-        Hook::Presence | Hook::Rooms | Hook::Contacts | Hook::Reports | Hook::Unread | Hook::Changes => {
-            "application/json"
-        }
+        Hook::Presence
+        | Hook::Rooms
+        | Hook::Contacts
+        | Hook::Reports
+        | Hook::Unread
+        | Hook::Changes
+        | Hook::Cards => "application/json",
     }
 }
 

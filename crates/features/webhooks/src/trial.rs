@@ -27,9 +27,13 @@ impl Webhooks {
         let text = self.text_message(Some(&conversation), "RC:TxtMsg", "This is a test.");
 
         match hook {
-            Hook::Presence | Hook::Rooms | Hook::Contacts | Hook::Reports | Hook::Unread | Hook::Changes => {
-                self.post(key, hook, &events::of_json(text.cid, "[]")).await
-            }
+            Hook::Presence
+            | Hook::Rooms
+            | Hook::Contacts
+            | Hook::Reports
+            | Hook::Unread
+            | Hook::Changes
+            | Hook::Cards => self.post(key, hook, &events::of_json(text.cid, "[]")).await,
             Hook::BeforeSend => {
                 let payload = events::check(&from, Ipv4Addr::LOCALHOST.into(), &text, now, &app.webhooks);
                 self.ask(app, &payload).await.map(drop)

@@ -96,6 +96,10 @@ impl WordFilter for Words {
         self.apply(masks, self.lists.read().get(app), Part::Text, text, masked)
     }
 
+    fn check_words(&self, app: &str, text: &str) -> Verdict<String> {
+        self.lists.read().get(app).map_or(Verdict::Pass, |list| list.check(text, self.max_content))
+    }
+
     fn mask_file_name(&self, app: &str, name: String) -> String {
         let apps = self.apps.now();
         let masks = apps.get(app).map_or_default(|app| app.masks.all());

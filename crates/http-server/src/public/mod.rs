@@ -199,8 +199,8 @@ pub fn below_sub_path<'a>(uri: &'a Uri, base: &BaseUrl) -> Option<&'a str> {
 /// call whose noun is missing here.
 #[must_use]
 pub fn is_plain_call(path: &str) -> bool {
-    const NOUNS: [&str; 8] =
-        ["users", "conversations", "messages", "pins", "files", "rooms", "usage", "polls"];
+    const NOUNS: [&str; 9] =
+        ["users", "conversations", "messages", "pins", "files", "rooms", "usage", "polls", "cards"];
     let noun = path.strip_prefix("/api/").and_then(|name| name.split_once('/'));
     noun.is_some_and(|(noun, _)| NOUNS.contains(&noun))
 }

@@ -1,6 +1,7 @@
 //! What the fields of `messages/send` say about the message.
 
 use super::{
+    cards::NewCard,
     content::{self, Standard},
     place::Place,
     polls::PollField,
@@ -19,6 +20,7 @@ use hongyan_core::{
     model::{UserKey, class_flags},
 };
 use hongyan_interfaces::files::{Code, FileId, FileInfo};
+use serde_json::json;
 
 parameters! {
     /// The fields that describe a new message.
@@ -32,6 +34,8 @@ parameters! {
         /// Whether the text is a grey line in the middle of the chat. It does not count as unread. Default:
         /// `false`.
         notice: Option<bool> = "notice",
+        /// A picture, buttons, quick replies or a form for the text.
+        card: Option<NewCard> = "card",
         /// A poll, for a message that has it instead of a text or a file.
         poll: Option<PollField> = "poll",
         /// The id of a message in the same place, which this one quotes. If that is a reply too, both are
@@ -57,7 +61,7 @@ enum Sort<'a> {
 /// What tells a repetition of a draft from another message.
 pub(super) struct Essence {
     pub sort: &'static str,
-    /// The file or the class.
+    /// The file, the class or the card.
     pub name: String,
     pub text: String,
     /// The id of the quoted message.
@@ -76,6 +80,7 @@ impl Draft {
             ("file", self.file.is_some()),
             ("markdown", is_markdown),
             ("notice", is_notice),
+            ("card", self.card.is_some()),
             ("poll", self.poll.is_some()),
             ("replyTo", self.reply_to.is_some()),
         ];
@@ -131,7 +136,8 @@ impl Draft {
             }
         };
         let original = self.reply_to.as_ref().map_or_default(|id| id.0.to_string());
-        Ok(Essence { sort, name: name.into(), text, original })
+        let name = self.card.as_ref().map_or_else(|| name.into(), |card| json!(card.0).to_string());
+        Ok(Essence { sort, name, text, original })
     }
 
     /// The essence with the name and the hash of the file in place of its id, which can differ after another
@@ -141,12 +147,17 @@ impl Draft {
         context: &Context,
         from: &UserKey,
     ) -> Result<Option<Essence>, ApiError> {
-        let Some(id) = &self.file else { return Ok(None) };
-        let file = own_file(context, from, &id.0).await?;
+        let (field, id) = match (&self.file, self.card.as_ref().and_then(NewCard::file)) {
+            (Some(id), _) => ("file", &*id.0),
+            (None, Some(id)) => ("card.picture", id),
+            (None, None) => return Ok(None),
+        };
+        let file = own_file(context, from, field, id).await?;
         let hash = context.services.files.clone().sha256(file.id).await?;
 
-        let name = format!("{}/{}", STANDARD.encode(hash), file.name);
-        Ok(Some(Essence { name, ..self.essence(context.options.max_content)? }))
+        let essence = self.essence(context.options.max_content)?;
+        let name = essence.name.replace(id, &format!("{}/{}", STANDARD.encode(hash), file.name));
+        Ok(Some(Essence { name, ..essence }))
     }
 
     /// The class and the content of the message.
@@ -168,7 +179,7 @@ impl Draft {
             Sort::Poll(poll) => Standard::poll(poll),
             Sort::File { id, caption } => {
                 let files = &context.services.files;
-                let file = own_file(context, from, id).await?;
+                let file = own_file(context, from, "file", id).await?;
                 let picture = files.clone().picture(file.id).await?;
                 Standard::file(&file, &files.link(file.id, context.base.as_str()), picture, caption)
             }
@@ -180,6 +191,11 @@ impl Draft {
             }
         };
 
+        if let (Some(card), Some(text)) = (&self.card, &self.text) {
+            for (name, value) in card.resolve(context, from, place.kind, None).await?.members(&text.0) {
+                standard.members[name] = value;
+            }
+        }
         if let Some(id) = &self.reply_to {
             let unknown = || ApiError::not_found("replyTo is no message in this place, or was deleted.");
             let item =
@@ -196,16 +212,22 @@ impl Draft {
     }
 }
 
-/// A file of the sender. The file of another user would not end with the message.
-async fn own_file(context: &Context, from: &UserKey, id: &str) -> Result<FileInfo, ApiError> {
-    let unknown = || ApiError::not_found("file is no id from files/upload, or the file was deleted.");
+/// The file of the sender that `field` names. The file of another user would not end with the message.
+pub(super) async fn own_file(
+    context: &Context,
+    from: &UserKey,
+    field: &str,
+    id: &str,
+) -> Result<FileInfo, ApiError> {
+    let unknown =
+        || ApiError::not_found(format!("{field} is no id from files/upload, or the file was deleted."));
     let id: FileId = id.parse().map_err(|_| unknown())?;
 
     match context.services.files.info(id).await {
         Ok(file) if file.owner == *from => Ok(file),
-        Ok(file) if file.owner.app() == from.app() => {
-            Err(ApiError::not_allowed("file belongs to somebody else. Upload it with the same from."))
-        }
+        Ok(file) if file.owner.app() == from.app() => Err(ApiError::not_allowed(format!(
+            "{field} belongs to somebody else. Upload it with the same from."
+        ))),
         Err(error) if !matches!(error.code, Code::NotFound | Code::Gone) => Err(error.into()),
         Ok(_) | Err(_) => Err(unknown()),
     }

@@ -5,11 +5,15 @@
 //! | `place` | the conversation, chatroom or private chat that a call names |
 //! | `sending`, `draft` | `messages/send`: who may send, and what its fields mean |
 //! | `content` | the contents that chats understand |
+//! | `change` | replaces the content of a message |
+//! | `cards` | the field `card`, and `cards/close` |
 //! | `polls` | the field `poll`, and `polls/get` |
 //! | `keys` | repetitions of `messages/send` |
 //! | `pins` | the calls `pins/*` |
 //! | `shown` | a message in a response |
 
+pub(crate) mod cards;
+mod change;
 mod content;
 mod draft;
 pub(crate) mod keys;
@@ -20,6 +24,7 @@ pub(crate) mod sending;
 mod shown;
 
 use crate::context::Context;
+use cards::NewCard;
 use hongyan_api_framework::{
     call::{Outcome, call},
     error::ApiError,
@@ -31,10 +36,10 @@ use hongyan_api_framework::{
 };
 use hongyan_core::{
     access::Reader,
-    log::{Amend, RecallMarks},
-    model::{Conversation, MessageId, UserKey},
+    interactive::card::Card,
+    log::RecallMarks,
+    model::{MessageId, UserKey},
     read::{self, Direction},
-    replica::Request,
 };
 use place::PlaceFields;
 use serde_json::Value;
@@ -105,7 +110,8 @@ impl List {
 }
 
 call! {
-    /// Replaces the text of a message, or the caption of a file. The file, the quote and the format stay.
+    /// Replaces the text of a message, the caption of a file, or a card. All else stays. A message with a card does
+    /// not count as edited.
     ///
     /// Bans, mutes and roles do not stop it. The sender can edit the message again, and replies keep their quotes.
     Edit("api/messages/edit") {
@@ -116,7 +122,9 @@ call! {
         /// The message.
         id: StoredUid = "id",
         /// The new text.
-        text: LongText = "text",
+        text: Option<LongText> = "text",
+        /// The new card of a text that the back end has sent. It replaces the whole card, also a closed one.
+        card: Option<NewCard> = "card",
     }
     response: { ..PlainMessage }
     example:
@@ -127,21 +135,20 @@ call! {
 
 impl Edit {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        let place = self.place.find(&context, self.from.as_ref()).await?;
-        let item = place.named_message(&context, self.from.as_ref(), &self.id).await?;
-        let message = item.message().filter(|_| !item.is_blank());
-        let message = message.ok_or_else(|| ApiError::not_found("the message was deleted."))?;
-        let id = item.concerned().message;
+        if self.text.is_none() && self.card.is_none() {
+            return Err(ApiError::missing("text or card"));
+        }
+        let change = change::begin(&context, &self.place, self.from.as_ref(), &self.id).await?;
+        let message = change.message()?;
 
-        let Some(edited) = content::edited(&message.class, &message.content, &self.text.0)? else {
-            return shown::one(&context, item).await;
+        let text = self.text.as_ref().map(|text| &*text.0);
+        let json = match text {
+            Some(text) if self.card.is_none() && Card::of(message).is_none() => {
+                content::edited(&message.class, &message.content, text)?
+            }
+            _ => cards::edited(&context, message, text, self.card.as_ref()).await?,
         };
-        let change = Amend::Edit(content::checked("text", edited, context.options.max_content)?);
-        let conversation = Conversation { kind: message.kind, target: message.to.clone() };
-        context.call(message.from.clone(), Request::Amend { conversation, id, change }).await?;
-
-        let item = place.stored(&context, id).await?.ok_or_else(place::no_message)?;
-        shown::one(&context, item).await
+        change.finish(&context, "text", json).await
     }
 }
 

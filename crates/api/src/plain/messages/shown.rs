@@ -1,6 +1,9 @@
 //! A message as the plain calls return it.
 
-use super::place::Place;
+use super::{
+    cards::{PlainAnswer, PlainCard},
+    place::Place,
+};
 use crate::context::Context;
 use hongyan_api_framework::{
     call::Outcome,
@@ -9,7 +12,8 @@ use hongyan_api_framework::{
     shape::{Any, Map, Nullable, shapes},
 };
 use hongyan_core::{
-    files::{links_in, named_by},
+    files::{has_links, links_in, named_by},
+    interactive::{answer::Answer, card::Card},
     log::Item,
     model::{Flags, Kind, Message, MessageId, UserKey, json::parse_content},
 };
@@ -46,6 +50,10 @@ shapes! {
         "type": String,
         /// Its content as clients get it. `null` if it is deleted, or no JSON object.
         "content": Nullable<Map<Any>>,
+        /// Only in a message of the back end.
+        "card": Option<PlainCard>,
+        /// Only in the answer to a card. The node has checked it.
+        "answer": Option<PlainAnswer>,
         "edited": bool,
         "deleted": bool,
     }
@@ -88,14 +96,21 @@ fn describe(item: &Item, files: &[FileInfo]) -> Option<Fields> {
     let message = item.message()?;
     let is_deleted = message.flags.has(Flags::RECALLED);
     let content = parse_content(message.content.json());
+    let card = Card::of(message);
 
-    let fields = head(item.concerned().message, message.kind, &message.from, &message.to)
+    let mut fields = head(item.concerned().message, message.kind, &message.from, &message.to)
         .with("text", hongyan_plain::message_text(message, &message.content))
         .with("file", link(message).map(|url| file(&url, &content, files)))
         .with("type", &*message.class)
         .with("content", (content.is_object() && !is_deleted).then_some(content))
-        .with("edited", is_edited(item))
+        .with("edited", is_edited(item) && card.is_none())
         .with("deleted", is_deleted);
+    if let Some((card, _)) = card {
+        fields = fields.with("card", json!(card));
+    }
+    if let Some(answer) = Answer::of(message) {
+        fields = fields.with("answer", answer.plain());
+    }
     Some(fields)
 }
 
@@ -103,8 +118,11 @@ fn is_edited(item: &Item) -> bool {
     item.amended().is_some_and(|amended| amended.edit.is_some())
 }
 
-/// The link to the file of a message.
+/// The link to the file of a message. The picture of a card is a part of `card` instead.
 fn link(message: &Message) -> Option<String> {
+    if !has_links(&message.class) {
+        return None;
+    }
     links_in(&message.class, &message.content.text()).into_iter().find(|link| !link.is_empty())
 }
 

@@ -6,7 +6,8 @@
 //! end, which calls the server API in a user's name, can *lock* a message. Clients can then only react to it,
 //! as they can to the notices of the server. They never edit what it has sent. Deleting for oneself is always allowed.
 //!
-//! Nobody edits a poll. Its votes are reactions, which only their voters change, and only until its end.
+//! Nobody edits a poll or the answer to a card. The votes of a poll are reactions, which only their voters
+//! change, and only until its end.
 //!
 //! The amendments of one message are limited in number and size. The sender, reactions and the back end each
 //! have an allowance beyond the common limit, so that no user can block them by using it up.
@@ -18,7 +19,7 @@
 use super::sending::check_age;
 use crate::{
     access::{Access, MAX_ID_AHEAD},
-    interactive::poll::Poll,
+    interactive::{answer, poll::Poll},
     log::{Amend, Amended, Amendment, Body, GroupKey, Item, Keys},
     model::{Conversation, Flags, Kind, Message, MessageId, Origin, Timestamp, UserId, UserKey},
     read::{
@@ -98,6 +99,8 @@ pub struct Target {
     is_call: bool,
     /// The poll, if it is one.
     poll: Option<Box<Poll>>,
+    /// Whether it is the answer to a card.
+    is_answer: bool,
 }
 
 /// Finds the message that `by` wants to amend. The server API also finds messages that this user does not
@@ -134,6 +137,7 @@ pub fn target(
         is_locked: amended.protects(message),
         is_from_server: message.origin() == Some(Origin::Server),
         is_call: message.is_call(),
+        is_answer: answer::Answer::of(message).is_some(),
         poll: Poll::of(message, &amended).map(Box::new),
         amended,
     }))
@@ -270,6 +274,9 @@ impl Target {
         match change {
             Amend::Edit(_) if !self.is_own_message() => {
                 Err(Refused::NotAllowed("only its sender can edit a message"))
+            }
+            Amend::Edit(_) if self.is_answer => {
+                Err(Refused::NotAllowed("the answer to a card cannot be edited"))
             }
             Amend::Edit(_) | Amend::Expansion(_) if self.is_locked && is_client => Err(LOCKED),
             Amend::Edit(_) if self.is_from_server && is_client => {

@@ -119,6 +119,14 @@ impl ClusterApps {
                 .map_err(|refused| anyhow::Error::from(crate::ActionError::from(refused)).context(why))?;
         }
 
+        // An older node would store answers unchecked.
+        if !stored.app.webhooks.cards.is_empty() {
+            let required = self.hub.require_level(hongyan_core::interactive::card::LEVEL).await;
+            let why = "webhooks.cards needs release 0.7 on all nodes. Upgrade them, or remove it";
+            required
+                .map_err(|refused| anyhow::Error::from(crate::ActionError::from(refused)).context(why))?;
+        }
+
         let sealed = self.cipher.seal(key, stored.encode(self.hub.level())?)?;
         self.write_records(key, Some(sealed)).await
     }
