@@ -540,13 +540,41 @@ export class Client extends Emitter {
   /**
    * @param {number} kind
    * @param {string} target
-   * @param {{before?: string | number, after?: string | number, limit?: number}} [options] exclusive message ids, or
-   *   times like `at`; `limit`: 1 to 100
-   * @returns {Promise<{messages: Message[], more: boolean}>} oldest first. Not empty if there are more
+   * @param {{before?: string | number, after?: string | number, limit?: number, replies?: boolean}} [options] exclusive
+   *   message ids, or times like `at`; `limit`: 1 to 100; `replies`: also count the replies, as `replyCounts` does
+   * @returns {Promise<{messages: Message[], more: boolean, replies?: Record<string, number>}>} oldest first. Not empty
+   *   if there are more
    */
-  async history(kind, target, { before, after, limit } = {}) {
-    const { messages, more } = await historyPage(this.#request, { kind, target, before, after, limit });
-    return { messages: messages.map((m) => toMessage(m, this.user ?? '')), more };
+  async history(kind, target, { before, after, limit, replies } = {}) {
+    const frame = { t: 'history', kind, target, before, after, limit, ...(replies && { replies }) };
+    const page = await historyPage(this.#request, frame);
+    const messages = page.messages.map((m) => toMessage(m, this.user ?? ''));
+    return { messages, more: page.more, ...(replies && { replies: page.replies ?? {} }) };
+  }
+
+  /**
+   * @param {{kind: number, target: string}} conversation
+   * @param {string[]} ids of at most 100 messages
+   * @returns {Promise<Record<string, number>>} the number of replies, for those that have any
+   */
+  async replyCounts({ kind, target }, ids) {
+    return (await this.#request({ t: 'reply_counts', kind, target, ids })).replies ?? {};
+  }
+
+  /**
+   * A page of the replies to a message, with the replies to those.
+   *
+   * @param {{kind: number, target: string}} conversation
+   * @param {string} id
+   * @param {{before?: string | number, after?: string | number, limit?: number}} [options] as in `history`
+   * @returns {Promise<{root: Message | null, count: number, messages: Message[], more: boolean}>} `root`: the message
+   *   itself, if the user sees it
+   */
+  async replies({ kind, target }, id, { before, after, limit } = {}) {
+    const frame = { t: 'replies', kind, target, id, before, after, limit };
+    const { root, count = 0, messages, more } = await historyPage(this.#request, frame);
+    const read = (/** @type {any} */ m) => toMessage(m, this.user ?? '');
+    return { root: root ? read(root) : null, count, messages: messages.map(read), more };
   }
 
   /**

@@ -14,16 +14,16 @@ const USERS_PAGE = 100;
 const DEFAULT_FOUND = 20;
 
 /**
- * The next page of the history that has messages, or the last one.
+ * The next page of the history or of replies that has messages, or the last one.
  *
  * @param {Request} request
- * @param {{kind: number, target: string, before?: string | number, after?: string | number, limit?: number}} query
- * @returns {Promise<{messages: any[], more: boolean}>}
+ * @param {{t: string, after?: string | number}} frame
+ * @returns {Promise<{messages: any[], more: boolean, [field: string]: any}>}
  */
-export async function historyPage(request, query) {
-  const direction = query.after === undefined ? 'before' : 'after';
-  let ok = await request({ t: 'history', ...query });
-  while (ok.more && ok.messages.length === 0) ok = await request({ t: 'history', ...query, [direction]: ok.next });
+export async function historyPage(request, frame) {
+  const direction = frame.after === undefined ? 'before' : 'after';
+  let ok = await request(frame);
+  while (ok.more && ok.messages.length === 0) ok = await request({ ...frame, [direction]: ok.next });
   return ok;
 }
 
