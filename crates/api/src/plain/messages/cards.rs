@@ -108,8 +108,7 @@ impl Parameter for NewCard {
             return Err(ApiError::too_long(name, json.len(), MAX_BYTES));
         }
 
-        let refusal =
-            |invalid: card::Invalid| Refused::Invalid(shorten(&invalid.to_string(), MAX_ERROR).to_string());
+        let refusal = |invalid: card::Invalid| Refused::Invalid(shorten(&invalid.to_string(), MAX_ERROR));
         Ok(Some(Self(Card::parse(&json).map_err(refusal)?)))
     }
 }
