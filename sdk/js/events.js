@@ -69,6 +69,7 @@ export const CONVERSATION_EVENTS = /** @type {const} */ ([
  * @property {{what: 'contacts' | 'requests'} | {what: 'group', target: string}} changed
  * @property {{kind: number, target: string}} group_changed
  * @property {{kind?: number, target?: string}} permission_changed
+ * @property {{kind: number, target: string}} pins_changed
  * @property {{id: string, data: unknown}} call_signal
  * @property {{rights: Rights | null}} rights
  * @property {Record<string, never>} renewed

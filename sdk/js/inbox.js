@@ -21,7 +21,7 @@ import { Pieces } from './streams.js';
  */
 
 /** Frames that become events of the same name. */
-const EVENTS = new Set(['read', 'receipt', 'recall', 'gap', 'setting', 'push_ended', 'changed', 'group_changed', 'permission_changed', 'call_signal']);
+const EVENTS = new Set(['read', 'receipt', 'recall', 'gap', 'setting', 'push_ended', 'changed', 'group_changed', 'permission_changed', 'pins_changed', 'call_signal']);
 
 /** Interrupted streams that are remembered. Any sender can mark a message as one. */
 const MAX_INTERRUPTED = 1000;

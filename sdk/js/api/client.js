@@ -14,7 +14,16 @@ import { Emitter } from '../events.js';
 import { Hosted } from './hosted.js';
 import { DISCUSSION, toConversation, toMessage } from '../message.js';
 import { Moderation } from './moderation.js';
-import { allGroups, allUsers, conversationPage, historyPage, matchingUsers, searchPage, userPage } from './paging.js';
+import {
+  allGroups,
+  allPinned,
+  allUsers,
+  conversationPage,
+  historyPage,
+  matchingUsers,
+  searchPage,
+  userPage,
+} from './paging.js';
 import { StreamWriter } from './stream-writer.js';
 import { ulid, ulidTime } from '../ulid.js';
 import { PushRegistration } from '../push/push.js';
@@ -72,6 +81,7 @@ import { pushSupported } from '../push/web.js';
  * @typedef {object} Permission
  * @property {boolean} read
  * @property {boolean} write send new messages
+ * @property {true} [pin] the user may pin and unpin messages
  * @property {string} [reason] why not, such as `muted`. Later versions can add reasons
  * @property {number} [until] when the restriction ends, ms by the server's clock
  */
@@ -578,6 +588,26 @@ export class Client extends Emitter {
   }
 
   /**
+   * Pins a message for everybody who sees it. `permission` says whether the user may.
+   * @param {MessageRef} message
+   * @param {boolean} [on] false unpins it
+   * @returns {Promise<void>}
+   */
+  async pinMessage(message, on = true) {
+    await this.#amend('pin_message', message, { on: Boolean(on) });
+  }
+
+  /**
+   * @param {{kind: number, target: string}} conversation
+   * @returns {Promise<Message[]>} the pinned messages that the user sees, newest pin first
+   */
+  async pinnedMessages({ kind, target }) {
+    check({ kind, target });
+    const messages = await allPinned(this.#request, { t: 'pinned_messages', kind, target });
+    return messages.map((m) => toMessage(m, this.user ?? ''));
+  }
+
+  /**
    * The imported message that had this id in the other service, such as the `referMsgUid` of an imported quote.
    *
    * @param {number} kind
@@ -662,8 +692,14 @@ export class Client extends Emitter {
    */
   async permission(kind, target) {
     check({ kind, target });
-    const { read, write, reason, until } = await this.#request({ t: 'permission', kind, target });
-    return { read, write, ...(reason !== undefined && { reason }), ...(until !== undefined && { until }) };
+    const { read, write, pin, reason, until } = await this.#request({ t: 'permission', kind, target });
+    return {
+      read,
+      write,
+      ...(pin && { pin }),
+      ...(reason !== undefined && { reason }),
+      ...(until !== undefined && { until }),
+    };
   }
 
   /**

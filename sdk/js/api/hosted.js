@@ -4,7 +4,7 @@
 
 import { check } from '../arguments.js';
 import { toMessage } from '../message.js';
-import { listPage } from './paging.js';
+import { allPinned, listPage } from './paging.js';
 
 /** @typedef {'owner' | 'manager' | 'member'} Role */
 /** @typedef {'owner' | 'managers' | 'members'} Rank the lowest role that has a permission */
@@ -53,7 +53,7 @@ import { listPage } from './paging.js';
  * @property {string} nickname the reader's name in this group
  * @property {string} remark the reader's own name for this group
  * @property {string[]} followed members whose messages notify the reader in spite of do not disturb
- * @property {{id: string, by: string, at: number}[]} pins all, also those whose messages the reader does not see
+ * @property {{id: string, by: string, at: number}[]} pins those whose messages the reader sees
  * @property {{invite: boolean, remove: boolean, edit: boolean, approve: boolean}} can what the reader may do
  */
 
@@ -274,13 +274,7 @@ export class Hosted {
    */
   async pins(target) {
     check({ target });
-    const messages = [];
-    let after;
-    do {
-      const page = await listPage(this.#request, { t: 'hosted_pins', target, after }, 'messages');
-      messages.push(...page.messages);
-      after = page.next;
-    } while (after !== undefined);
+    const messages = await allPinned(this.#request, { t: 'hosted_pins', target });
     return messages.map((/** @type {any} */ m) => toMessage(m, this.#driver.session.user ?? ''));
   }
 

@@ -53,6 +53,17 @@ export async function allGroups(request) {
   return groups;
 }
 
+/** @param {Request} request @param {object} frame asks for pinned messages @returns {Promise<any[]>} */
+export async function allPinned(request, frame) {
+  let ok = await request(frame);
+  const { messages } = ok;
+  while (ok.more) {
+    ok = await request({ ...frame, after: ok.next });
+    messages.push(...ok.messages);
+  }
+  return messages;
+}
+
 /**
  * @param {Request} request
  * @param {string[]} ids

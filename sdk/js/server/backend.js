@@ -2,7 +2,7 @@
 
 import { env } from 'node:process';
 import { callApi } from './call.js';
-import { Conversations, Files, Messages, Rooms, Users } from './methods.js';
+import { Conversations, Files, Messages, Pins, Rooms, Users } from './methods.js';
 import { PlainApi } from './plain-api.js';
 import { signToken } from './token.js';
 import { verifyWebhook } from './webhook.js';
@@ -68,6 +68,8 @@ export class Backend {
     this.conversations = new Conversations(this.#api);
     /** @readonly */
     this.messages = new Messages(this.#api);
+    /** @readonly */
+    this.pins = new Pins(this.#api);
     /** @readonly */
     this.files = new Files(this.#api);
     /** @readonly */

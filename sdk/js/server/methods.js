@@ -187,6 +187,43 @@ export class Messages {
   }
 }
 
+export class Pins {
+  #api;
+
+  /** @param {PlainApi} api */
+  constructor(api) {
+    this.#api = api;
+  }
+
+  /**
+   * Pins a message for everybody who sees it.
+   *
+   * @param {T.Place & {id: string}} fields
+   */
+  async add(fields) {
+    await this.#api.send('pins/add', fields);
+  }
+
+  /**
+   * Removes the pin of a message, if it has one.
+   *
+   * @param {T.Place & {id: string}} fields
+   */
+  async remove(fields) {
+    await this.#api.send('pins/remove', fields);
+  }
+
+  /**
+   * Lists the pinned messages, newest pin first.
+   *
+   * @param {T.Place} fields
+   * @returns {Promise<T.PinnedMessages>}
+   */
+  list(fields) {
+    return this.#api.send('pins/list', fields);
+  }
+}
+
 export class Files {
   #api;
 

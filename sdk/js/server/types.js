@@ -102,6 +102,8 @@
 
 /** @typedef {{messages: Message[], next: string | null}} MessagePage */
 
+/** @typedef {{messages: Message[]}} PinnedMessages */
+
 /** @typedef {{id: string, slowMode: number, readOnly: boolean}} Room */
 
 /**

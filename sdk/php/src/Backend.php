@@ -25,6 +25,7 @@ final class Backend
     public readonly Users $users;
     public readonly Conversations $conversations;
     public readonly Messages $messages;
+    public readonly Pins $pins;
     public readonly Files $files;
     public readonly Rooms $rooms;
 
@@ -67,6 +68,7 @@ final class Backend
         $this->users = new Users($this->api);
         $this->conversations = new Conversations($this->api);
         $this->messages = new Messages($this->api);
+        $this->pins = new Pins($this->api);
         $this->files = new Files($this->api);
         $this->rooms = new Rooms($this->api);
     }

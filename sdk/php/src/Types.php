@@ -32,6 +32,7 @@ namespace Hongyan;
  *     file: ?Attachment, type: string, content: ?array<string, mixed>, edited: bool, deleted: bool,
  * }
  * @phpstan-type MessagePage array{messages: list<PlainMessage>, next: ?string}
+ * @phpstan-type PinnedMessages array{messages: list<PlainMessage>}
  * @phpstan-type Room array{id: string, slowMode: int, readOnly: bool}
  * @phpstan-type UsageFigures array{messages: int, activeUsers: int, newUsers: int, fileBytes: int, callMinutes: int}
  * @phpstan-type UsageDay array{

@@ -14,6 +14,7 @@ from .types import (
     Members,
     Message,
     MessagePage,
+    PinnedMessages,
     PutConversation,
     Role,
     Room,
@@ -216,6 +217,48 @@ class Messages(Methods):
         """Deletes a message for everybody."""
         fields = {"id": id, "conversation": conversation, "room": room, "to": to, "from": from_}
         self._api.send("messages/delete", fields)
+
+
+class Pins(Methods):
+    """Pinned messages. Each method takes one of `conversation`, `room`, and `to` with `from_`."""
+
+    def add(
+        self,
+        *,
+        id: str,
+        conversation: Id | Omitted = OMITTED,
+        room: Id | Omitted = OMITTED,
+        to: Id | Omitted = OMITTED,
+        from_: Id | Omitted = OMITTED,
+    ) -> None:
+        """Pins a message for everybody who sees it."""
+        fields = {"id": id, "conversation": conversation, "room": room, "to": to, "from": from_}
+        self._api.send("pins/add", fields)
+
+    def remove(
+        self,
+        *,
+        id: str,
+        conversation: Id | Omitted = OMITTED,
+        room: Id | Omitted = OMITTED,
+        to: Id | Omitted = OMITTED,
+        from_: Id | Omitted = OMITTED,
+    ) -> None:
+        """Removes the pin of a message, if it has one."""
+        fields = {"id": id, "conversation": conversation, "room": room, "to": to, "from": from_}
+        self._api.send("pins/remove", fields)
+
+    def list(
+        self,
+        *,
+        conversation: Id | Omitted = OMITTED,
+        room: Id | Omitted = OMITTED,
+        to: Id | Omitted = OMITTED,
+        from_: Id | Omitted = OMITTED,
+    ) -> PinnedMessages:
+        """Lists the pinned messages, newest pin first."""
+        fields = {"conversation": conversation, "room": room, "to": to, "from": from_}
+        return cast(PinnedMessages, self._api.send("pins/list", fields))
 
 
 class Files(Methods):

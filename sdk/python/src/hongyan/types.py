@@ -104,6 +104,10 @@ class MessagePage(TypedDict):
     next: str | None
 
 
+class PinnedMessages(TypedDict):
+    messages: list[Message]
+
+
 class Room(TypedDict):
     id: str
     slowMode: int
