@@ -158,9 +158,9 @@ export class Messages {
   }
 
   /**
-   * Lists messages, newest first.
+   * Lists messages, newest first. With `repliesTo`, only the replies to the message with this id.
    *
-   * @param {T.Place & T.Paging} fields
+   * @param {T.Place & T.Paging & {repliesTo?: string | null}} fields
    * @returns {Promise<T.MessagePage>}
    */
   list(fields) {

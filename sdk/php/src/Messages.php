@@ -52,6 +52,7 @@ final class Messages
      * Lists messages, newest first.
      *
      * @param string|null|Omitted $after The `next` of the previous page.
+     * @param string|null|Omitted $repliesTo Lists only the replies to the message with this id.
      * @return MessagePage
      * @throws CallError
      */
@@ -62,6 +63,7 @@ final class Messages
         string|int|Omitted $from = Omitted::Value,
         string|null|Omitted $after = Omitted::Value,
         int|Omitted $limit = Omitted::Value,
+        string|null|Omitted $repliesTo = Omitted::Value,
     ): array {
         return $this->api->send('messages/list', get_defined_vars());
     }

@@ -38,19 +38,20 @@ function noteRepeat(step, text, node) {
 }
 
 /**
- * Sends a message in the native protocol. It has the link to `file`, if there is one. `fields` are added to the frame.
+ * Sends a message in the native protocol. It has the link to `file`, if there is one. With the id `root`, it is a
+ * reply. `fields` are added to the frame.
  */
 export async function send(
   step,
   device,
   conversation,
-  { form = 'plain', word, only, hasPushText, file, ...fields } = {},
+  { form = 'plain', word, only, hasPushText, file, root, ...fields } = {},
 ) {
   const { model, random } = step;
   const { account, node, session } = device;
   const cid = fields.id ?? newId(random);
   const earlier = earlierMessage(model, account, conversation, cid);
-  const message = earlier ?? Object.assign(newMessage(step, account, conversation, node), { cid, file });
+  const message = earlier ?? Object.assign(newMessage(step, account, conversation, node), { cid, file, root });
   const { isText, make } = file ? linkForm(node.url + file.path) : FORMS[form];
   const text = model.write(step, {
     role: 'message',
@@ -71,6 +72,7 @@ export async function send(
     ...(pushText && { push: { [random.pick(['title', 'text'])]: pushText.phrase } }),
     ...fields,
   };
+  if (root) frame.content.referMsgUid = root;
   message.noteContent(frame.content);
   const start = form === 'plain' ? text.phrase : `${form} ${JSON.stringify(frame.content).slice(0, 70)}`;
   const description = `${device} sends ${start} to ${conversation}${only ? ` only for ${only}` : ''} as ${cid}${frame.again ? ' again' : ''}`;
@@ -172,6 +174,19 @@ export const MESSAGES = [
         only: anyReceivers(step, conversation),
         ...time,
       });
+    },
+  }),
+  withDevice({
+    name: 'reply',
+    weight: 6,
+    async run(step, device) {
+      const conversation = anyConversation(step);
+      const original = step.random.recent(
+        step.model.messages.filter((one) => one.conversation === conversation && one.id),
+      );
+      if (!original) return;
+      const fields = { root: original.root ?? original.id, only: anyReceivers(step, conversation) };
+      await send(step, device, conversation, { word: anyWord(step.random), ...fields });
     },
   }),
   withDevice({

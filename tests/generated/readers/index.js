@@ -22,6 +22,7 @@ import { MODERATION } from './moderation.js';
 import { NODES } from './nodes.js';
 import { PERMISSIONS } from './permissions.js';
 import { RECEIVERS } from './receivers.js';
+import { REPLIES } from './replies.js';
 import { SESSIONS } from './sessions.js';
 import { SUBJECTS } from './subjects.js';
 import { UNREAD } from './unread.js';
@@ -30,6 +31,7 @@ import { UNREAD } from './unread.js';
 export const READERS = [
   ...SESSIONS,
   ...CLIENTS,
+  ...REPLIES,
   ...CONTACTS,
   ...HOSTED,
   ...SUBJECTS,

@@ -1,11 +1,11 @@
 //! Checks what no answer shows: that all items are readable, and the facts that have expired long ago.
 
-use crate::common::{TestNode, user};
+use crate::common::{TestNode, until, user};
 use hongyan_core::{
     log::{Body, FactKey, FactValue, GroupKey, GroupSetting, Item, MemberSetting, Table},
     model::{Kind, UserId, UserKey},
     read,
-    store::index::is_placeholder,
+    store::{Note, ScanOrder, Seq, conformance::ALL, index::is_placeholder},
     time::MINUTE,
 };
 use std::collections::BTreeSet;
@@ -97,4 +97,21 @@ pub async fn check_kept_ban(node: &TestNode) {
     });
     let (ban, dismissed) = read.await.unwrap();
     assert!(ban.unwrap().at < dismissed);
+}
+
+/// The node indexes the replies of the recording by itself.
+pub async fn check_replies(node: &TestNode) {
+    until("the replies are indexed", async || {
+        node.hub.read(|view| view.store.notes_of(&[Note::replies()])).await.unwrap() == [Some(Seq::MAX)]
+    })
+    .await;
+
+    let log = node.hub.read(|view| view.store.log(0, view.end.seq, 100_000, 1 << 30)).await.unwrap();
+    for (seq, item) in log {
+        let Some(root) = item.message().and_then(hongyan_core::model::Message::root) else { continue };
+        let list = item.concerned().conversation.replies(root);
+        let rows =
+            node.hub.read(move |view| view.store.messages(list, ALL, ScanOrder::Ascending, seq, 1_000));
+        assert!(rows.await.unwrap().iter().any(|(_, row)| row.seq == seq), "{item:?}");
+    }
 }

@@ -124,6 +124,7 @@ async fn open_and_replay(recording: &Path, url: String, transport: Transport) {
     // The other node of the recording is gone, and holds the level back.
     node.hub.forget_all(&node.hub.status().await.unwrap().outdated).await.unwrap();
     until("the feature level has risen", async || node.hub.level() == LEVEL).await;
+    contents::check_replies(&node).await;
     node.stop().await.unwrap();
 }
 

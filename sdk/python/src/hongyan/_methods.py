@@ -186,9 +186,18 @@ class Messages(Methods):
         from_: Id | Omitted = OMITTED,
         after: str | None | Omitted = OMITTED,
         limit: int | Omitted = OMITTED,
+        replies_to: str | None | Omitted = OMITTED,
     ) -> MessagePage:
-        """Lists messages, newest first."""
-        fields = {"conversation": conversation, "room": room, "to": to, "from": from_, "after": after, "limit": limit}
+        """Lists messages, newest first. With `replies_to`, only the replies to the message with this id."""
+        fields = {
+            "conversation": conversation,
+            "room": room,
+            "to": to,
+            "from": from_,
+            "after": after,
+            "limit": limit,
+            "repliesTo": replies_to,
+        }
         return cast(MessagePage, self._api.send("messages/list", fields))
 
     def edit(

@@ -47,6 +47,8 @@ export const requests = ({ own, others, discussion, request, cursor, subscriptio
   // A room from outside.
   ['read',              { t: 'history', ...SHOW }, { policy: 'policy_open_rooms' }],
   ['read',              { t: 'history', ...SHOW, before: Date.now() * 1000 }, { policy: 'policy_open_rooms' }],
+  ['read',              { t: 'replies', ...SHOW, id: own.room.id }, { policy: 'policy_open_rooms' }],
+  ['read',              { t: 'reply_counts', ...SHOW, ids: [own.room.id] }, { policy: 'policy_open_rooms' }],
   ['read',              { t: 'imported', ...SHOW, old_id: 'A' }, { policy: 'policy_open_rooms' }],
   ['read',              { t: 'search', ...SHOW, text: 'hello' }, { policy: 'policy_open_rooms' }],
   ['read',              { t: 'conversation', ...SHOW }, { policy: 'policy_open_rooms' }],
@@ -81,6 +83,8 @@ export const requests = ({ own, others, discussion, request, cursor, subscriptio
   [MAILBOX,             { t: 'unread' }],
   [MAILBOX,             { t: 'history', ...BO }],
   [MAILBOX,             { t: 'history', ...CLUB }],
+  [MAILBOX,             { t: 'replies', ...own.group }],
+  [MAILBOX,             { t: 'reply_counts', ...CLUB, ids: [own.group.id] }],
   [MAILBOX,             { t: 'imported', ...BO, old_id: 'A' }],
   [MAILBOX,             { t: 'search', text: 'hello' }],
   [MAILBOX,             { t: 'groups' }],
