@@ -21,6 +21,7 @@ const ARGUMENTS = {
   answer: [(value) => isText(value?.button) ? !value.values : typeof value?.values === 'object' && value.values !== null, 'either {button} or {values}'],
   emoji: [isText, 'a string, such as "👍"'],
   name: [isText, 'a string'],
+  url: [isText, 'a link'],
   users: [isList, 'a list of user ids, such as ["bo"]'],
   text: [isText, 'part of the name or the id of a user'],
   key: [isText, 'the name of an attribute'],

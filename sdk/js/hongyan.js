@@ -9,6 +9,7 @@ import { Client } from './api/client.js';
 import { Link } from './link.js';
 
 export { applyAmendment } from './amendments.js';
+export { previewOf } from './previews.js';
 export { answerOf, cardOf } from './cards.js';
 export { HongyanError } from './errors.js';
 export { VERSION } from './link.js';
@@ -32,6 +33,7 @@ export { smallestUlid, ulidTime } from './ulid.js';
 /** @typedef {import('./api/client.js').MessageQuery} MessageQuery */
 /** @typedef {import('./cards.js').MessageCard} MessageCard */
 /** @typedef {import('./cards.js').CardAnswer} CardAnswer */
+/** @typedef {import('./previews.js').LinkPreview} LinkPreview */
 /** @typedef {import('./api/contacts.js').Card} Card */
 /** @typedef {import('./api/contacts.js').CardChanges} CardChanges */
 /** @typedef {import('./api/contacts.js').Contact} Contact */

@@ -75,6 +75,9 @@ export class Session {
   /** From the last `welcome`; null: the session cannot call. `ring`: seconds. @type {{ring: number} | null} */
   calls = null;
 
+  /** From the last `welcome`. */
+  hasLinkPreviews = false;
+
   outbox;
 
   clock = new Clock();
@@ -312,6 +315,7 @@ export class Session {
     this.contacts = frame.contacts ?? null;
     this.rights = frame.rights ?? null;
     this.calls = frame.calls ?? null;
+    this.hasLinkPreviews = frame.link_previews === true;
     this.#welcome = frame;
     if (frame.requests) this.outbox.accepted(this.#connection.conn);
     if (this.#restored) this.#begin(now);

@@ -5,6 +5,7 @@
 import { describe } from '../model/content.js';
 import { keyOf } from '../model/conversation.js';
 import { objectOf } from '../model/fields.js';
+import { PREVIEW } from '../model/link-previews.js';
 import { findMentions, mentionedUsers } from '../model/mentions.js';
 import { audienceOf, textOf } from '../model/replies.js';
 import { refOf } from '../service/unconfirmed.js';
@@ -35,8 +36,8 @@ export function beginEdit({ ui, store, views, memory }, item) {
   views.composer?.about(memory.edit(item.id) ?? fresh);
 }
 
-/** @param {unknown} content */
-const mentionsOf = (content) => String([...mentionedUsers(content)].sort());
+/** What an edit can change beside the text. @param {unknown} content */
+const extrasOf = (content) => JSON.stringify([[...mentionedUsers(content)].sort(), objectOf(content)[PREVIEW]]);
 
 /**
  * @param {import('./assembly.js').Needs<'store' | 'memory' | 'unconfirmed'>} needs
@@ -46,7 +47,7 @@ const mentionsOf = (content) => String([...mentionedUsers(content)].sort());
  */
 export function sendEdit({ store, memory, unconfirmed }, message, typed, content) {
   const item = store.threads.get(keyOf(message.kind, message.target))?.items.find(({ id }) => id === message.id);
-  const isSame = item && content.content === textOf(item) && mentionsOf(content) === mentionsOf(item.content);
+  const isSame = item && content.content === textOf(item) && extrasOf(content) === extrasOf(item.content);
   if (!isSame || unconfirmed.changeOf(message)) unconfirmed.change({ change: 'edit', message, content, typed });
   memory.setEdit(message.id, null);
 }

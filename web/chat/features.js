@@ -38,6 +38,7 @@ import { unsent } from './unsent.js';
  * @property {import('../view/thread/types.js').Addition[]} [additions] its regions in and below the bubbles
  * @property {(key: string, type: string, content: any) => any} [outgoing] returns the content to send for a new message
  *   of the text field
+ * @property {(content: any) => any} [edited] returns the content to send for an edit in the text field
  * @property {(items: Item[]) => import('../view/thread/types.js').Check | undefined} [check] the check mark of a
  *   message or an album
  * @property {() => {close(): unknown} | undefined} [layer] what a back button closes before the conversation

@@ -8,6 +8,7 @@ import { adoptSheet } from '../view/sheets.js';
 import { replies } from './replies.js';
 import { messageModeration } from './message-moderation.js';
 import { selection } from './selection-loader.js';
+import { linkPreviews } from './link-previews.js';
 import { siteServices } from './site-services.js';
 import { cards } from './cards.js';
 
@@ -22,6 +23,7 @@ import { cards } from './cards.js';
 const THREAD_FEATURES = [
   // One feature a line, in the order of their menu entries and additions.
   cards,
+  linkPreviews,
   siteServices,
   // The entries of these end the menu of a message.
   selection,

@@ -48,6 +48,7 @@ const FEATURES = [
   'sound',
   'notifications',
   'calls',
+  'link-previews',
 ];
 
 /** @param {string} expected */

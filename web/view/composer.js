@@ -201,6 +201,8 @@ export class Composer {
     const quoted = subject && !subject.edits ? objectOf(subject.fields).referMsgUid : undefined;
     quote?.querySelector('img')?.remove();
     quote?.prepend(quotePicture(this.actions.thumbnail(this.#key, quoted)) ?? '');
+    // The field can have another text now, without an `input` event.
+    this.input.dispatchEvent(new Event('subject'));
   }
 
   /** All members would see the indicator, so a message for some of them has none. @param {string} what */
@@ -211,6 +213,11 @@ export class Composer {
   /** Whether it has chosen files or a running recording, which nothing stores yet. */
   get isBusy() {
     return this.#dialogs > 0 || this.#recorder !== null;
+  }
+
+  /** The message that the text replaces. */
+  get edited() {
+    return this.#subject?.edits;
   }
 
   get isEditing() {

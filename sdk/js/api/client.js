@@ -165,6 +165,11 @@ export class Client extends Emitter {
     return this.#driver.session.calls;
   }
 
+  /** Whether the app has previews of links. Show those in messages only then. */
+  get hasLinkPreviews() {
+    return this.#driver.session.hasLinkPreviews;
+  }
+
   /** For the parts of the SDK that load later, such as calls.js. Not for applications. */
   get link() {
     return this.#link;
@@ -682,6 +687,19 @@ export class Client extends Emitter {
   async markUnread(kind, target) {
     check({ kind, target });
     await this.#request({ t: 'mark_unread', kind, target });
+  }
+
+  /**
+   * Lets the node fetch the preview of a link that the user is writing. Scale its picture before you send it.
+   * @param {number} kind
+   * @param {string} target
+   * @param {string} url
+   * @returns {Promise<import('../previews.js').LinkPreview>} rejects with `not_found` if the link has none
+   */
+  async linkPreview(kind, target, url) {
+    check({ kind, target, url });
+    const { title, text, picture } = await this.#request({ t: 'link_preview', kind, target, url });
+    return { url, title, ...(text && { text }), ...(picture && { picture }) };
   }
 
   /**

@@ -3,3 +3,4 @@
 export { readRecord } from '../calls/record.js';
 export { answerOf, answerTo, cardOf } from '../cards.js';
 export { convert, hasSound } from '../convert-sound.js';
+export { previewOf } from '../previews.js';

@@ -2,6 +2,7 @@
 
 export { applyAmendment } from '../amendments.js';
 export { answerOf, cardOf } from '../cards.js';
+export { previewOf } from '../previews.js';
 export { HongyanError } from '../errors.js';
 export { VERSION } from '../link.js';
 export { readNotification } from '../push/notification.js';

@@ -167,6 +167,8 @@ export const enModeration = {
   'setting.masks': 'What is hidden in the texts of users',
   'setting.masks.help':
     'One on each line: phone, email, link, or a regular expression between slashes. Add :refuse to refuse the text instead, as in link:refuse.',
+  'setting.link_previews': 'Links get a preview',
+  'setting.link_previews.help': 'The nodes fetch the public pages whose links users write.',
   'setting.reports': 'Users can report messages and people',
   'setting.reports.help': '“Automatic” allows it in a public app, and in one that has a URL for reports.',
   'setting.webhooks.changes': 'URL for recalls, deletions, edits and blocks',

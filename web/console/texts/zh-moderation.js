@@ -159,6 +159,8 @@ export const zhModeration = {
   'setting.masks': '在用户文字中隐藏的内容',
   'setting.masks.help':
     '每行一项：phone（电话号码）、email（邮箱）、link（链接），或写在两个斜杠之间的正则表达式。加上 :refuse 则拒绝发送，例如 link:refuse。',
+  'setting.link_previews': '显示链接预览',
+  'setting.link_previews.help': '节点会抓取用户所写链接指向的公开网页。',
   'setting.reports': '允许用户举报消息和他人',
   'setting.reports.help': '选择“自动”时，公开应用和填写了举报回调地址的应用会开启举报。',
   'setting.webhooks.changes': '撤回、删除、编辑和拉黑回调地址',

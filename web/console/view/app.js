@@ -71,7 +71,7 @@ function warningsNote(warnings) {
  * @param {Setting} setting
  */
 function sectionOf({ name }) {
-  if (['policy', 'reports', 'masks'].includes(name)) return 'rules';
+  if (['policy', 'reports', 'masks', 'link_previews'].includes(name)) return 'rules';
   return name.includes('.') ? name.split('.')[0] : 'general';
 }
 
