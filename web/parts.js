@@ -23,6 +23,7 @@ export const parts = {
   book: () => import('./view/contacts/index.js'),
   moderation: () => import('./view/moderation.js'),
   call: () => import('./view/call/index.js'),
+  polls: () => import('./view/polls/dialogs.js'),
   devices: () => import('./view/devices.js'),
 };
 

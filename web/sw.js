@@ -35,6 +35,7 @@ const PARTS = [
   'attachments',
   'emoji',
   'recorder',
+  'polls',
 ];
 /** The files of the languages. The worker keeps those that the page has used, and English in place of the others. */
 const LANGUAGE_FILE = /sdk\/chat\/texts\/[\w-]+\.js$/;

@@ -6,6 +6,7 @@
  */
 
 import { Client } from './api/client.js';
+import { sendPoll, vote } from './api/polls.js';
 import { Link } from './link.js';
 
 export { applyAmendment } from './amendments.js';
@@ -13,6 +14,7 @@ export { previewOf } from './previews.js';
 export { answerOf, cardOf } from './cards.js';
 export { HongyanError } from './errors.js';
 export { VERSION } from './link.js';
+export { pollOf } from './polls.js';
 export { readNotification } from './push/notification.js';
 export { endPush, pushUser } from './push/memory.js';
 export { singleRequest } from './single-request.js';
@@ -47,6 +49,8 @@ export { smallestUlid, ulidTime } from './ulid.js';
 /** @typedef {import('./api/moderation.js').Penalties} Penalties */
 /** @typedef {import('./events.js').Rights} Rights */
 /** @typedef {import('./events.js').Scope} Scope */
+/** @typedef {import('./polls.js').NewPoll} NewPoll */
+/** @typedef {import('./polls.js').Poll} Poll */
 /** @typedef {import('./push/notification.js').PushNotification} PushNotification */
 /** @typedef {import('./push/push.js').PushOptions} PushOptions */
 /** @typedef {import('./link.js').Options} Options */
@@ -55,6 +59,23 @@ export class Hongyan extends Client {
   /** @param {Options} [options] */
   constructor(options) {
     super(new Link(options));
+  }
+
+  /**
+   * @param {{kind: number, target: string}} conversation
+   * @param {import('./polls.js').NewPoll} poll
+   */
+  sendPoll(conversation, poll) {
+    return sendPoll(this, conversation, poll);
+  }
+
+  /**
+   * Replaces the user's votes in a poll.
+   * @param {import('./api/client.js').MessageRef} message
+   * @param {number[]} indexes of the chosen options, from 0. An empty list withdraws all votes
+   */
+  vote(message, indexes) {
+    return vote(this, message, indexes);
   }
 
   /** Voice and video calls. Loads their code on first use. This device rings from then on. */

@@ -87,6 +87,12 @@ export function pollOf(message, now) {
   return { question: wording.question, options, multiple, ends, ended, total: counted.size };
 }
 
+/** The reactions to a message that are no votes. @param {Message} message */
+export function otherReactions(message) {
+  const options = pollOf(message)?.options ?? [];
+  return message.reactions?.filter(({ emoji }) => !options.some((_, index) => sameEmoji(emoji, keycap(index)))) ?? [];
+}
+
 /** @param {string} name @param {unknown} text @param {number} max characters */
 function checkedLine(name, text, max) {
   const line = typeof text === 'string' ? text.trim() : '';

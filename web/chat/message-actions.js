@@ -3,6 +3,7 @@
  * it.
  */
 
+import { otherReactions } from '../../sdk/js/host/polls.js';
 import { bubblesOf, wholeAlbum } from './albums.js';
 import { askAndForward, askAndRecall, askAndRemove, canForward } from './batch.js';
 import { beginEdit } from './edits.js';
@@ -83,7 +84,7 @@ export function messageActions(page) {
     befriend: (item) => actions.befriend(item.target),
     pinning,
     pin: (item) => page.contacts.loaded?.pin(item, pinning(item) === 'pin'),
-    reactors: (item) => actions.reactors(item),
+    reactors: (item) => actions.reactors({ ...item, reactions: otherReactions(item) }),
     recall: (items) => onWhole(items, askAndRecall),
     waiting: (item) => unconfirmed.changeOf(item),
     retry: (item) => uploads.retry(item),

@@ -2,6 +2,7 @@
  * The entries with which users report a message, and moderators act on it and its sender.
  */
 
+import { otherReactions } from '../../sdk/js/host/polls.js';
 import { isNotice } from '../model/content.js';
 import { KIND } from '../model/conversation.js';
 import { entry, moderates, outranks, penaltyEntries } from './moderation.js';
@@ -27,7 +28,7 @@ function messageEntries(page, items) {
 
   /** @type {Action} */
   const unblock = { label: page.ui.t('thread.unblock'), icon: 'eye', run: () => page.actions.block(item.from, false) };
-  const hasReactions = Boolean(item.reactions?.length) && moderates(page, item);
+  const hasReactions = otherReactions(item).length > 0 && moderates(page, item);
   const deletion = entry(page, 'moderate.delete', 'trash', (dialogs) => dialogs.remove(page, items));
   const entries = [
     people.hidesSender(item) && rights.mayBlock && unblock,

@@ -11,6 +11,7 @@ import { selection } from './selection-loader.js';
 import { linkPreviews } from './link-previews.js';
 import { siteServices } from './site-services.js';
 import { cards } from './cards.js';
+import { polls } from './polls.js';
 
 /**
  * `start` runs when `views.thread` and `views.composer` exist. With a snapshot, there is no session yet.
@@ -23,6 +24,7 @@ import { cards } from './cards.js';
 const THREAD_FEATURES = [
   // One feature a line, in the order of their menu entries and additions.
   cards,
+  polls,
   linkPreviews,
   siteServices,
   // The entries of these end the menu of a message.

@@ -48,6 +48,7 @@ const FEATURES = [
   'sound',
   'notifications',
   'calls',
+  'polls',
   'link-previews',
 ];
 

@@ -119,9 +119,11 @@ function showText(fields, m) {
 /** JSON in `data` is for the application. @param {ReturnType<typeof readNotice>} c @param {Message} m */
 const showOwnNotice = (c, m) => plainNotice(m, c.message || (embeddedObject(c.data) ? '' : c.data));
 
-/** @param {Words} what @param {{message: Message}} context */
-function textLine(what, { message }) {
+/** @param {Words} what @param {LineContext} context */
+function textLine(what, { message, t }) {
   const start = beginning(what.text, 400);
+  // The list has only the beginning of a content, which is too little for `pollOf`.
+  if (message.content?.['hy:poll']) return `[${t('poll.title')}] ${oneLine(start.split('\n')[0])}`;
   return oneLine(wordsOf(start, what, start !== what.text || message.unfinished));
 }
 

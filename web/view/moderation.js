@@ -2,6 +2,7 @@
  * The dialogs of moderators, and the one that reports a message or a person. They are loaded together on first use.
  */
 
+import { otherReactions } from '../../sdk/js/host/polls.js';
 import { distinctId } from '../format.js';
 import { directionOf } from '../language/direction.js';
 import { keyOf, KIND } from '../model/conversation.js';
@@ -209,7 +210,7 @@ export function unmute({ ui, sdk }, { place, user, muteChanged }) {
 
 /** @param {Needs} page @param {Item} item */
 export function removeReactions({ ui, sdk }, item) {
-  const choices = (item.reactions ?? []).map(({ emoji, users }) => ({
+  const choices = otherReactions(item).map(({ emoji, users }) => ({
     emoji,
     ...option(`${reactionLabel(emoji)} ${ui.t.number(users.length)}`),
   }));

@@ -9,8 +9,8 @@ import { personLink } from './person-link.js';
 /** @typedef {import('./ui.js').Ui} Ui */
 /** @typedef {import('../model/people.js').People} People */
 
-/** @param {Ui} ui @param {People} people @param {string} title @param {string[]} users */
-function section(ui, people, title, users) {
+/** @param {Ui} ui @param {People} people @param {import('./dom.js').Child} title @param {string[]} users */
+export function section(ui, people, title, users) {
   const row = (/** @type {string} */ id) => h('li', {}, personLink(ui, id, 'person', ui.avatar(people.person(id)), h('span', { class: 'person-name' }, people.name(id))));
   return users.length ? [h('h3', {}, title), h('ul', { class: 'people' }, users.map(row))] : [];
 }

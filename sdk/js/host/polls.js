@@ -1,6 +1,6 @@
 /** Reads and writes polls. */
 
-export { POLL_LIMITS, pollContent, pollOf, voteChanges, votesOf } from '../polls.js';
+export { otherReactions, POLL_LIMITS, pollContent, pollOf, voteChanges, votesOf } from '../polls.js';
 
 /** @typedef {import('../polls.js').Poll} Poll */
 /** @typedef {import('../polls.js').NewPoll} NewPoll */

@@ -6,6 +6,7 @@
  */
 
 import { Client } from '../api/client.js';
+import { sendPoll, vote } from '../api/polls.js';
 import { Link } from '../link.js';
 import { randomName } from '../storage/locks.js';
 import { memoryStorage } from '../storage.js';
@@ -57,6 +58,23 @@ export class AppClient extends Base {
   constructor(options, adapters) {
     super(new Link(isBrowser ? options : adapt(options ?? {}, adapters)));
     this.#adapters = adapters;
+  }
+
+  /**
+   * @param {{kind: number, target: string}} conversation
+   * @param {import('../polls.js').NewPoll} poll
+   */
+  sendPoll(conversation, poll) {
+    return sendPoll(this, conversation, poll);
+  }
+
+  /**
+   * Replaces the user's votes in a poll.
+   * @param {import('../api/client.js').MessageRef} message
+   * @param {number[]} indexes of the chosen options, from 0. An empty list withdraws all votes
+   */
+  vote(message, indexes) {
+    return vote(this, message, indexes);
   }
 
   /**

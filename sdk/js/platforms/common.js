@@ -5,6 +5,7 @@ export { answerOf, cardOf } from '../cards.js';
 export { previewOf } from '../previews.js';
 export { HongyanError } from '../errors.js';
 export { VERSION } from '../link.js';
+export { pollOf } from '../polls.js';
 export { readNotification } from '../push/notification.js';
 export { smallestUlid, ulidTime } from '../ulid.js';
 export { AbortController } from './globals.js';
@@ -19,6 +20,8 @@ export { AbortController } from './globals.js';
 /** @typedef {import('../hongyan.js').Events} Events */
 /** @typedef {import('../hongyan.js').State} State */
 /** @typedef {import('../hongyan.js').Attribute} Attribute */
+/** @typedef {import('../hongyan.js').NewPoll} NewPoll */
+/** @typedef {import('../hongyan.js').Poll} Poll */
 /** @typedef {import('../hongyan.js').Profile} Profile */
 /** @typedef {import('../hongyan.js').MessageQuery} MessageQuery */
 /** @typedef {import('../hongyan.js').PushNotification} PushNotification */

@@ -2,6 +2,7 @@
  * The bodies of bubbles: what draws each `as` of the table of classes (model/classes.js).
  */
 
+import { pollOf } from '../../../sdk/js/host/polls.js';
 import { bytes, duration, isJumbo } from '../../format.js';
 import { attachment } from '../media/attachment-card.js';
 import { h, icon, morph } from '../dom.js';
@@ -49,6 +50,9 @@ const bodyNamed = (name, actions) => actions.classes?.[name] ?? BODIES[name] ?? 
 
 /** @param {Bubble} row @param {Ui} ui */
 function nameOf({ item, what }, ui) {
+  // To all else, such as quotes and forwarding, a poll is a text.
+  if (what.as === 'text' && !item.unfinished && pollOf(item)) return 'poll';
+
   const hasThumbnail = what.as !== 'voice' && 'data' in what && what.data !== '';
   if (item.upload && !hasThumbnail) return 'upload';
   return ui.links.isGone(linkOf(what)) ? 'gone' : what.as;

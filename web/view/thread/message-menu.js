@@ -2,6 +2,7 @@
  * The menu of a message. That of an album is about all its photos, and what needs one message takes the first.
  */
 
+import { otherReactions, pollOf } from '../../../sdk/js/host/polls.js';
 import { answerOf } from '../../../sdk/js/host/content.js';
 import { itemsOf } from '../../model/albums.js';
 import { classOf } from '../../model/classes.js';
@@ -103,7 +104,7 @@ function* entries(ui, row, actions) {
   const canAmend = !isInRoom && actions.canWrite();
   const canEdit =
     canAmend && canChange && item.origin !== 'server' && canRepeat(item) && !hasLongFraction(item.content);
-  if (what.as === 'text' && canEdit && !answerOf(item) && ui.has('edit'))
+  if (what.as === 'text' && canEdit && !answerOf(item) && !pollOf(item) && ui.has('edit'))
     yield entry('message.edit', 'compose', actions.edit);
 
   const pinned = items.filter((one) => actions.pinning(one) === 'unpin');
@@ -114,7 +115,7 @@ function* entries(ui, row, actions) {
   const isInGroup = actions.isInGroup(item);
   if (!item.mine && (isInGroup || isInRoom) && actions.hasCards()) yield entry('card', 'person', actions.card);
   if (item.mine && isInGroup) yield entry('readers.show', 'eye', () => actions.readers(items[items.length - 1]));
-  if (item.reactions?.length && ui.has('reactions')) yield entry('reactions.show', 'smile', actions.reactors);
+  if (otherReactions(item).length && ui.has('reactions')) yield entry('reactions.show', 'smile', actions.reactors);
   if (recall) yield recall;
   if (isRemovable(ui, item)) yield entry('message.remove', 'trash', () => actions.remove(items), true);
 

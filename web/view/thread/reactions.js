@@ -2,6 +2,7 @@
  * The reactions below a message.
  */
 
+import { otherReactions } from '../../../sdk/js/host/polls.js';
 import { NAMED_REACTORS } from '../../model/content.js';
 import { beginning } from '../../model/fields.js';
 import { joinNames } from '../../model/notices.js';
@@ -24,7 +25,8 @@ export function shownReactions(reactions) {
 }
 
 /** @param {import('../../model/types.js').Item} item @param {import('./types.js').Scene} scene */
-export function reactionValues({ reactions }, { ui, people }) {
+export function reactionValues(item, { ui, people }) {
+  const reactions = item.reactions && otherReactions(item);
   if (!reactions?.length || !ui.has('reactions')) return null;
 
   const shown = shownReactions(reactions).map(({ emoji, users }) => {

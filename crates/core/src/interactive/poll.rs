@@ -4,7 +4,7 @@
 //! after its *keycap*, such as 1️⃣. A *vote* is a reaction with the keycap of an option. The question and the
 //! options are nowhere else, so whatever checks, finds or exports a text covers them.
 //!
-//! `sdk/js/src/polls.js` has the same rules. Both pass `sdk/poll-vectors.json`.
+//! `sdk/js/polls.js` has the same rules. Both pass `sdk/poll-vectors.json`.
 
 use super::{Fields, is_text};
 use crate::{
