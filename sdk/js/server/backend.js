@@ -2,7 +2,7 @@
 
 import { env } from 'node:process';
 import { callApi } from './call.js';
-import { Conversations, Files, Messages, Pins, Rooms, Users } from './methods.js';
+import { Conversations, Files, Messages, Pins, Polls, Rooms, Users } from './methods.js';
 import { PlainApi } from './plain-api.js';
 import { signToken } from './token.js';
 import { verifyWebhook } from './webhook.js';
@@ -73,6 +73,7 @@ export class Backend {
     /** @readonly */
     this.files = new Files(this.#api);
     /** @readonly */
+    this.polls = new Polls(this.#api);
     this.rooms = new Rooms(this.#api);
   }
 

@@ -224,6 +224,25 @@ export class Pins {
   }
 }
 
+export class Polls {
+  #api;
+
+  /** @param {PlainApi} api */
+  constructor(api) {
+    this.#api = api;
+  }
+
+  /**
+   * Returns a poll with its votes. `messages.send` starts one.
+   *
+   * @param {T.Place & {id: string}} fields
+   * @returns {Promise<T.Poll>}
+   */
+  get(fields) {
+    return this.#api.send('polls/get', fields);
+  }
+}
+
 export class Files {
   #api;
 

@@ -74,6 +74,7 @@
  * @property {string | null} [file] The `id` of an uploaded file.
  * @property {boolean | null} [markdown] Whether the text is Markdown.
  * @property {boolean | null} [notice] Whether the text is shown as a grey line in the middle of the chat.
+ * @property {NewPoll | null} [poll] A poll, instead of a text or a file.
  * @property {string | null} [replyTo] The id of a message.
  * @property {string | null} [type] A message class of your own.
  * @property {object | null} [content] The content for `type`.
@@ -103,6 +104,24 @@
 /** @typedef {{messages: Message[], next: string | null}} MessagePage */
 
 /** @typedef {{messages: Message[]}} PinnedMessages */
+
+/**
+ * @typedef {object} NewPoll
+ * @property {string} question
+ * @property {string[]} options From 2 to 10.
+ * @property {boolean | null} [multiple] Whether a user can vote for several options.
+ * @property {number | null} [ends] When the voting ends.
+ */
+
+/**
+ * @typedef {object} Poll
+ * @property {string} question
+ * @property {{text: string, count: number, voters: string[]}[]} options
+ * @property {boolean} multiple
+ * @property {number | null} ends
+ * @property {boolean} ended
+ * @property {number} total The number of users who have voted.
+ */
 
 /** @typedef {{id: string, slowMode: number, readOnly: boolean}} Room */
 

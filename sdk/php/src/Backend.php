@@ -27,6 +27,7 @@ final class Backend
     public readonly Messages $messages;
     public readonly Pins $pins;
     public readonly Files $files;
+    public readonly Polls $polls;
     public readonly Rooms $rooms;
 
     private readonly App $app;
@@ -70,6 +71,7 @@ final class Backend
         $this->messages = new Messages($this->api);
         $this->pins = new Pins($this->api);
         $this->files = new Files($this->api);
+        $this->polls = new Polls($this->api);
         $this->rooms = new Rooms($this->api);
     }
 

@@ -8,6 +8,7 @@ namespace Hongyan;
  * Messages. Each method needs one of `conversation`, `room` and `to`. With `to`, it also needs `from`.
  *
  * @phpstan-import-type MessagePage from Types
+ * @phpstan-import-type NewPoll from Types
  * @phpstan-import-type PlainMessage from Types
  */
 final class Messages
@@ -27,6 +28,7 @@ final class Messages
      * @param string|null|Omitted $type A message class of your own.
      * @param array<mixed>|object|null $content The content for `type`.
      * @param string|null|Omitted $key A further call with this key in the same place returns the first message.
+     * @param NewPoll|null|Omitted $poll A poll, instead of a text or a file.
      * @return PlainMessage
      * @throws CallError
      */
@@ -43,6 +45,7 @@ final class Messages
         string|null|Omitted $type = Omitted::Value,
         array|object|null $content = Omitted::Value,
         string|null|Omitted $key = Omitted::Value,
+        array|null|Omitted $poll = Omitted::Value,
     ): array {
         $content = Json::object($content);
         return $this->api->send('messages/send', get_defined_vars(), isRepeatable: is_string($key) && $key !== '');

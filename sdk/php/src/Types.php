@@ -33,6 +33,11 @@ namespace Hongyan;
  * }
  * @phpstan-type MessagePage array{messages: list<PlainMessage>, next: ?string}
  * @phpstan-type PinnedMessages array{messages: list<PlainMessage>}
+ * @phpstan-type NewPoll array{question: string, options: list<string>, multiple?: ?bool, ends?: ?int}
+ * @phpstan-type PollOption array{text: string, count: int, voters: list<string>}
+ * @phpstan-type Poll array{
+ *     question: string, options: list<PollOption>, multiple: bool, ends: ?int, ended: bool, total: int,
+ * }
  * @phpstan-type Room array{id: string, slowMode: int, readOnly: bool}
  * @phpstan-type UsageFigures array{messages: int, activeUsers: int, newUsers: int, fileBytes: int, callMinutes: int}
  * @phpstan-type UsageDay array{

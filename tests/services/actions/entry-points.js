@@ -22,7 +22,7 @@ const READS = {
     user/{blockPushPeriod,conversation/tag,remarks,tags}/get user/{chat/fb/querylist,checkOnline,export,info,query}
     v3/message/{chatroom,group,private}/query chatroom/{ban/check,get,query,user/exist,users/exist}
     chatroom/{ban,entry,keepalive,message/priority,user,user/ban,user/ban/whitelist,user/whitelist,whitelist}/query
-    chatroom/user/{block,gag}/list api/users/unread
+    chatroom/user/{block,gag}/list api/users/unread api/polls/get
     api/conversations/{get,list} api/{messages/list,usage/get}`,
   console: `{api,audit,events,groups,logins,users,words}.list {apps,groups,users}.show apps.secrets history overview
     messages.{content,find,why} reports.{context,file,list,people} rooms.{list,messages,show} session

@@ -14,7 +14,9 @@ from .types import (
     Members,
     Message,
     MessagePage,
+    NewPoll,
     PinnedMessages,
+    Poll,
     PutConversation,
     Role,
     Room,
@@ -145,6 +147,7 @@ class Messages(Methods):
         file: str | None | Omitted = OMITTED,
         markdown: bool | None | Omitted = OMITTED,
         notice: bool | None | Omitted = OMITTED,
+        poll: NewPoll | None | Omitted = OMITTED,
         reply_to: str | None | Omitted = OMITTED,
         type: str | None | Omitted = OMITTED,
         content: Mapping[str, Any] | None | Omitted = OMITTED,
@@ -156,6 +159,7 @@ class Messages(Methods):
             text: The text, or the caption of a file.
             file: The `id` of an uploaded file.
             notice: Whether it is a grey line in the middle of the chat.
+            poll: A poll, instead of a text or a file.
             reply_to: The id of a message.
             type: A message class of your own.
             content: The content for `type`.
@@ -170,6 +174,7 @@ class Messages(Methods):
             "file": file,
             "markdown": markdown,
             "notice": notice,
+            "poll": poll,
             "replyTo": reply_to,
             "type": type,
             "content": content,
@@ -268,6 +273,23 @@ class Pins(Methods):
         """Lists the pinned messages, newest pin first."""
         fields = {"conversation": conversation, "room": room, "to": to, "from": from_}
         return cast(PinnedMessages, self._api.send("pins/list", fields))
+
+
+class Polls(Methods):
+    """Polls. `messages.send` starts one."""
+
+    def get(
+        self,
+        *,
+        id: str,
+        conversation: Id | Omitted = OMITTED,
+        room: Id | Omitted = OMITTED,
+        to: Id | Omitted = OMITTED,
+        from_: Id | Omitted = OMITTED,
+    ) -> Poll:
+        """Returns a poll with its votes. It needs one of `conversation`, `room` and `to`, and `from_` with `to`."""
+        fields = {"id": id, "conversation": conversation, "room": room, "to": to, "from": from_}
+        return cast(Poll, self._api.send("polls/get", fields))
 
 
 class Files(Methods):

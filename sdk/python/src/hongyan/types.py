@@ -108,6 +108,31 @@ class PinnedMessages(TypedDict):
     messages: list[Message]
 
 
+class _NewPoll(TypedDict, total=False):
+    multiple: bool | None
+    ends: int | None
+
+
+class NewPoll(_NewPoll):
+    question: str
+    options: list[str]
+
+
+class PollOption(TypedDict):
+    text: str
+    count: int
+    voters: list[str]
+
+
+class Poll(TypedDict):
+    question: str
+    options: list[PollOption]
+    multiple: bool
+    ends: int | None
+    ended: bool
+    total: int
+
+
 class Room(TypedDict):
     id: str
     slowMode: int
