@@ -38,12 +38,13 @@ function fieldOf({ type, content, recalled }, name) {
 /** Only the back end sends cards, so a user's copy of one is none. @param {Readable} message @returns {MessageCard | null} */
 export const cardOf = (message) => (message.origin === 'server' ? fieldOf(message, 'hy:card') : null);
 
-/** @param {Readable} message @returns {CardAnswer | null} */
-export const answerOf = (message) => fieldOf(message, 'hy:answer');
+/** The node has compared a user's answer with its card. @param {Readable} message @returns {CardAnswer | null} */
+export const answerOf = (message) => (message.origin === 'server' ? null : fieldOf(message, 'hy:answer'));
 
 /**
- * The content of an answer. Its words are shown until the node has replaced them with its own.
- * @param {Readable & {id: string}} message the card
+ * The message that answers a card. The node chooses its words and its receivers in the same way, and replaces these.
+ *
+ * @param {Readable & Pick<import('./message.js').Message, 'id' | 'kind' | 'target' | 'from' | 'to_users'>} message
  * @param {{button?: string, values?: Record<string, string>}} choice
  */
 export function answerTo(message, { button, values }) {
@@ -51,5 +52,11 @@ export function answerTo(message, { button, values }) {
   const chosen = [buttons, quickReplies].flat().find((one) => one && 'id' in one && one.id === button);
   const filled = form?.fields?.filter(({ id }) => values?.[id]) ?? [];
   const words = chosen?.label ?? filled.map(({ id, label }) => `${label}: ${values?.[id]}`).join('\n');
-  return { content: words, 'hy:answer': { card: message.id, button, values } };
+  const content = { content: words || '✓', 'hy:answer': { card: message.id, button, values } };
+
+  // In a group, a form goes only to the card's sender. A button also goes to those who see the card.
+  const { kind, target, from, to_users: audience } = message;
+  const others = values ? [] : audience;
+  const to = others && (kind === 2 || kind === 3) ? [...new Set([...others, from])] : undefined;
+  return { kind, target, type: 'RC:TxtMsg', content, to };
 }

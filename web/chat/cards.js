@@ -105,7 +105,8 @@ export function cards({ ui, client, store, views, chat, uploads }) {
 
       for (const earlier of ownAnswers(item, itemsAround(item))) if (earlier.state === 'failed') uploads.drop(earlier);
       views.thread?.follow();
-      chat.sending.send('RC:TxtMsg', answerTo(item, choice), placeOf(item));
+      const { type, content, to } = answerTo(item, choice);
+      chat.sending.send(type, content, placeOf(item), to && { to });
     },
 
     // After a reload, the form begins with the user's last answer.

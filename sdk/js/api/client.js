@@ -326,8 +326,7 @@ export class Client extends Emitter {
    */
   async answer(message, answer) {
     check({ message, answer });
-    const { kind, target } = message;
-    return this.send({ kind, target, type: 'RC:TxtMsg', content: answerTo(message, answer) });
+    return this.send(answerTo(message, answer));
   }
 
   /**

@@ -4,6 +4,8 @@
  */
 
 import { readFile } from 'node:fs/promises';
+import { answerOf, cardOf } from '../../../sdk/js/hongyan.js';
+import { backend, publishCard } from './cards.js';
 import { Person } from './person.js';
 import { WIDE } from './voice.js';
 
@@ -102,13 +104,27 @@ function mention(w) {
   return send(w, 'RC:TxtMsg', content, { mentioned: true });
 }
 
-const isOwnText = (m) => m.mine && m.type === 'RC:TxtMsg';
+/** The back end sends a card to the open conversation. The element's user answers it, or the back end closes it. */
+async function card(w) {
+  const { kind, target } = w.open;
+  const from = w.others[0].user;
+  await publishCard(from, { kind, target: kind === 1 ? w.me.user : target });
+  const message = (await w.me.history(kind, target, { limit: 5 })).messages.findLast(cardOf);
+  if (!message) return;
+
+  const place = kind === 1 ? { from, to: w.me.user } : { conversation: target };
+  const choice = w.pick([{ button: 'yes' }, { values: { name: w.word() } }, null]);
+  await (choice ? w.me.answer(message, choice) : backend().cards.close({ ...place, id: message.id, note: w.word() }));
+}
+
+const isOwnText = (m) => m.mine && m.type === 'RC:TxtMsg' && m.origin !== 'server' && !answerOf(m);
 const member = (w) => ({ groupId: w.group, userId: anybody(w).user });
 
 /** @type {Record<string, (w: any) => unknown>} */
 export const EVENTS = {
   ...Object.fromEntries(Object.entries(CONTENTS).map(([type, content]) => [type, (w) => send(w, type, content(w))])),
   mention,
+  card,
   quote: (w) => withMessage(w, quote),
   edit: (w) => withMessage(w, (client, m) => client.edit(m, { content: w.word() }), isOwnText),
   recall: (w) =>

@@ -2,6 +2,7 @@
 
 import { readFile } from 'node:fs/promises';
 import { text } from '../../support/sdk-client.js';
+import { publishCard } from './cards.js';
 import { connect } from './chat-page.js';
 import { WIDE } from './voice.js';
 
@@ -29,6 +30,8 @@ async function talk(me, other, target, ids) {
     await send(from, 'RC:TxtMsg', { content: 'The code is [`4711`](https://door.example/)', format: 'markdown' });
     await send(from, 'RC:TxtMsg', { content: `@${to} see https://maps.example/lake/`, mentionedInfo });
   }
+
+  await publishCard(ids.other, { kind: GROUP, target });
 
   const content = { content: 'Shall we meet at the station at nine?' };
   const question = await send(other, 'RC:TxtMsg', content);

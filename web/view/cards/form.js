@@ -12,13 +12,15 @@ import { h } from '../dom.js';
  */
 
 /** The node refuses longer values, characters. */
-const MAX_LINE = 200;
+const MAX_LINE = 256;
 const MAX_TEXT = 2000;
+/** As at the node: at least three digits, and the usual signs between them. */
+const PHONE = String.raw`([ +\-\(\).\/]*\d){3,}[ +\-\(\).\/]*`;
 
 /** The attributes of an `input` for each type of field. */
 const INPUTS = new Map([
   ['email', { type: 'email', autocomplete: 'email' }],
-  ['phone', { type: 'tel', autocomplete: 'tel' }],
+  ['phone', { type: 'tel', autocomplete: 'tel', pattern: PHONE }],
   ['number', { type: 'number', step: 'any' }],
   ['date', { type: 'date', max: '9999-12-31' }],
 ]);
@@ -74,8 +76,7 @@ export function drawForm(ui, { fields, submit, hint, isOff }, draft, send) {
     if (!form.reportValidity()) return;
 
     const filled = fields.map(({ id }, i) => [id, controls[i].value.trim()]).filter(([, value]) => value);
-    if (filled.length > 0) send(Object.fromEntries(filled));
-    else controls[0].focus({ preventScroll: true });
+    send(Object.fromEntries(filled));
   }
 
   /** The thread would take the arrow keys and End for itself. @param {KeyboardEvent} e */

@@ -2,6 +2,7 @@
  * The note below a bubble: why the message has failed, its upload, what it waits for, why a part is hidden, or who has read it.
  */
 
+import { answerOf } from '../../../sdk/js/host/content.js';
 import { bytes } from '../../format.js';
 import { audienceSize, isReadByAll } from '../../model/readers.js';
 import { fill, h, setText } from '../dom.js';
@@ -19,8 +20,10 @@ import { needsFriend } from './message-menu.js';
 const RESTRICTIONS = new Set(['banned', 'muted', 'not_member']);
 
 /** @param {Ui} ui @param {Item} item */
-function failureText(ui, { reason, error = 'unknown', retryAt }) {
+function failureText(ui, item) {
+  const { reason, error = 'unknown', retryAt } = item;
   if (reason) return reason;
+  if (error === 'bad_frame' && answerOf(item)) return ui.t('answer.unfit');
   return RESTRICTIONS.has(error) ? ui.t('progress.refused') : ui.withEnd(ui.errorText(error), 'error.until', retryAt);
 }
 
