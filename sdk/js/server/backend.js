@@ -2,7 +2,7 @@
 
 import { env } from 'node:process';
 import { callApi } from './call.js';
-import { Conversations, Files, Messages, Pins, Polls, Rooms, Users } from './methods.js';
+import { Cards, Conversations, Files, Messages, Pins, Polls, Rooms, Users } from './methods.js';
 import { PlainApi } from './plain-api.js';
 import { signToken } from './token.js';
 import { verifyWebhook } from './webhook.js';
@@ -69,6 +69,7 @@ export class Backend {
     /** @readonly */
     this.messages = new Messages(this.#api);
     /** @readonly */
+    this.cards = new Cards(this.#api);
     this.pins = new Pins(this.#api);
     /** @readonly */
     this.files = new Files(this.#api);

@@ -5,7 +5,8 @@
  * versions can add others.
  *
  * @typedef {UnreadEvent | MessageRemovedEvent | MessageEditedEvent | MessageReportedEvent | UserBlockedEvent
- *   | UserReportedEvent | ContactsEvent | StoredMessageEvent | BeforeSendEvent | PresenceEvent | RoomEvent} WebhookEvent
+ *   | UserReportedEvent | ContactsEvent | StoredMessageEvent | BeforeSendEvent | PresenceEvent | RoomEvent
+ *   | CardAnsweredEvent} WebhookEvent
  */
 
 /**
@@ -98,6 +99,22 @@
  * @property {string} reporterId
  * @property {string} reason
  * @property {{userId: string, name: string, portraitUri: string, profile?: Record<string, any>}} user
+ */
+
+/**
+ * From the `cards` webhook. The node has compared the answer with its card.
+ *
+ * @typedef {object} CardAnsweredEvent
+ * @property {'card.answered'} event
+ * @property {string} id The same in all attempts. Use it to ignore repeats.
+ * @property {number} time
+ * @property {string} user The user who has answered.
+ * @property {string | null} button The id of the button or quick reply. `null` for a form.
+ * @property {Record<string, string>} values A user wrote them, so escape them in HTML.
+ * @property {string | null} data The card's `data`.
+ * @property {{id: string} & ({conversation: string} | {room: string} | {from: string, to: string})} card The fields
+ *   for `cards.close` and `messages.edit`.
+ * @property {{id: string}} message The answer's own message.
  */
 
 /**

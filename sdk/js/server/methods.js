@@ -168,9 +168,9 @@ export class Messages {
   }
 
   /**
-   * Replaces the text of a message.
+   * Replaces the text of a message, its card, or both.
    *
-   * @param {T.Place & {id: string, text: string}} fields
+   * @param {T.Place & {id: string, text?: string, card?: T.Card}} fields
    * @returns {Promise<T.Message>}
    */
   edit(fields) {
@@ -240,6 +240,25 @@ export class Polls {
    */
   get(fields) {
     return this.#api.send('polls/get', fields);
+  }
+}
+
+export class Cards {
+  #api;
+
+  /** @param {PlainApi} api */
+  constructor(api) {
+    this.#api = api;
+  }
+
+  /**
+   * Closes a card for everybody, so that it takes no more answers. It shows `note` below its text.
+   *
+   * @param {T.Place & {id: string, note?: string | null}} fields
+   * @returns {Promise<T.Message>}
+   */
+  close(fields) {
+    return this.#api.send('cards/close', fields);
   }
 }
 

@@ -68,6 +68,42 @@
  */
 
 /**
+ * A button sends an answer with its `id`, or opens its `link`.
+ *
+ * @typedef {{label: string, style?: 'primary' | 'danger'}
+ *   & ({id: Id, link?: undefined} | {link: string, id?: undefined})} CardButton
+ */
+
+/**
+ * @typedef {object} CardField
+ * @property {Id} id
+ * @property {string} label
+ * @property {'text' | 'multiline' | 'email' | 'phone' | 'number' | 'date' | 'choice'} [type]
+ * @property {string[]} [options] The values of a `choice`.
+ * @property {boolean} [required]
+ */
+
+/**
+ * @typedef {object} Card
+ * @property {string} [picture] The `id` of an uploaded picture, or an https URL.
+ * @property {CardButton[]} [buttons]
+ * @property {{id: Id, label: string}[]} [quickReplies] They disappear when the user has answered or written something.
+ * @property {{fields: CardField[], submit?: string}} [form] Not in chatrooms.
+ * @property {Id[]} [for] The users who may answer. By default, all who may write.
+ * @property {Id} [data] Each answer repeats it. Users can read it, but not change it.
+ * @property {boolean} [closed]
+ * @property {string} [note] What a closed card says about its end.
+ */
+
+/**
+ * @typedef {object} Answer
+ * @property {string} card The id of the card's message.
+ * @property {string | null} button The id of the button or quick reply. `null` for a form.
+ * @property {Record<string, string>} values A user wrote them, so escape them in HTML.
+ * @property {string | null} data
+ */
+
+/**
  * @typedef {object} NewMessage
  * @property {Id} from The sender.
  * @property {string | null} [text] The text, or the caption of a file.
@@ -75,6 +111,7 @@
  * @property {boolean | null} [markdown] Whether the text is Markdown.
  * @property {boolean | null} [notice] Whether the text is shown as a grey line in the middle of the chat.
  * @property {NewPoll | null} [poll] A poll, instead of a text or a file.
+ * @property {Card | null} [card] A picture, buttons, quick replies or a form for the text.
  * @property {string | null} [replyTo] The id of a message.
  * @property {string | null} [type] A message class of your own.
  * @property {object | null} [content] The content for `type`.
@@ -97,6 +134,8 @@
  * @property {Attachment | null} file
  * @property {string} type
  * @property {Record<string, any> | null} content
+ * @property {Card} [card]
+ * @property {Answer} [answer] What a user has answered to a card.
  * @property {boolean} edited
  * @property {boolean} deleted
  */

@@ -25,6 +25,7 @@ final class Backend
     public readonly Users $users;
     public readonly Conversations $conversations;
     public readonly Messages $messages;
+    public readonly Cards $cards;
     public readonly Pins $pins;
     public readonly Files $files;
     public readonly Polls $polls;
@@ -69,6 +70,7 @@ final class Backend
         $this->users = new Users($this->api);
         $this->conversations = new Conversations($this->api);
         $this->messages = new Messages($this->api);
+        $this->cards = new Cards($this->api);
         $this->pins = new Pins($this->api);
         $this->files = new Files($this->api);
         $this->polls = new Polls($this->api);

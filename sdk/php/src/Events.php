@@ -12,7 +12,7 @@ namespace Hongyan;
  *
  * @phpstan-type WebhookEvent (UnreadEvent | MessageRemovedEvent | MessageEditedEvent | UserBlockedEvent |
  *     UserReportedEvent | MessageReportedEvent | ContactsEvent | StoredMessageEvent | BeforeSendEvent | PresenceEvent |
- *     RoomEvent)
+ *     RoomEvent | CardAnsweredEvent)
  * @phpstan-type ContactsEventName ('profile.changed' | 'friend.requested' | 'friend.declined' | 'friend.added' |
  *     'friend.removed' | 'group.created' | 'group.transferred' | 'group.changed' | 'group.dismissed' |
  *     'group.requested' | 'group.refused' | 'group.joined' | 'group.left' | 'group.removed' | 'group.managers_added' |
@@ -52,6 +52,11 @@ namespace Hongyan;
  * @phpstan-type UserReportedEvent array{
  *     event: 'user.reported', id: string, time: int, caseId: string, reporterId: string, reason: string,
  *     user: ReportedUser,
+ * }
+ * @phpstan-type AnsweredCard array{id: string, conversation?: string, room?: string, from?: string, to?: string}
+ * @phpstan-type CardAnsweredEvent array{
+ *     event: 'card.answered', id: string, time: int, user: string, button: ?string, values: array<string|int, string>,
+ *     data: ?string, card: AnsweredCard, message: array{id: string},
  * }
  * @phpstan-type MessageReportedEvent array{
  *     event: 'message.reported', time: int, caseId: string, reporterId: string, reason: string,

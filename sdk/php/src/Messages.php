@@ -7,6 +7,7 @@ namespace Hongyan;
 /**
  * Messages. Each method needs one of `conversation`, `room` and `to`. With `to`, it also needs `from`.
  *
+ * @phpstan-import-type Card from Types
  * @phpstan-import-type MessagePage from Types
  * @phpstan-import-type NewPoll from Types
  * @phpstan-import-type PlainMessage from Types
@@ -29,6 +30,7 @@ final class Messages
      * @param array<mixed>|object|null $content The content for `type`.
      * @param string|null|Omitted $key A further call with this key in the same place returns the first message.
      * @param NewPoll|null|Omitted $poll A poll, instead of a text or a file.
+     * @param Card|null|Omitted $card A picture, buttons, quick replies or a form for the text.
      * @return PlainMessage
      * @throws CallError
      */
@@ -46,6 +48,7 @@ final class Messages
         array|object|null $content = Omitted::Value,
         string|null|Omitted $key = Omitted::Value,
         array|null|Omitted $poll = Omitted::Value,
+        array|null|Omitted $card = Omitted::Value,
     ): array {
         $content = Json::object($content);
         return $this->api->send('messages/send', get_defined_vars(), isRepeatable: is_string($key) && $key !== '');
@@ -72,18 +75,20 @@ final class Messages
     }
 
     /**
-     * Replaces the text of a message.
+     * Replaces the text of a message, its card, or both.
      *
+     * @param Card|Omitted $card
      * @return PlainMessage
      * @throws CallError
      */
     public function edit(
         string $id,
-        string $text,
+        string|Omitted $text = Omitted::Value,
         string|int|Omitted $conversation = Omitted::Value,
         string|int|Omitted $room = Omitted::Value,
         string|int|Omitted $to = Omitted::Value,
         string|int|Omitted $from = Omitted::Value,
+        array|Omitted $card = Omitted::Value,
     ): array {
         return $this->api->send('messages/edit', get_defined_vars());
     }

@@ -27,9 +27,21 @@ namespace Hongyan;
  * @phpstan-type ConversationPage array{conversations: list<ListedConversation>, next: ?string}
  * @phpstan-type Attachment array{url: string, name: string, size: int, type: string}
  * @phpstan-type UploadedFile array{url: string, name: string, size: int, type: string, id: string}
+ * @phpstan-type CardButton array{id?: string|int, label: string, link?: string, style?: 'primary'|'danger'}
+ * @phpstan-type CardField array{
+ *     id: string|int, label: string, type?: 'text'|'multiline'|'email'|'phone'|'number'|'date'|'choice',
+ *     options?: list<string>, required?: bool,
+ * }
+ * @phpstan-type Card array{
+ *     picture?: string, buttons?: list<CardButton>, quickReplies?: list<array{id: string|int, label: string}>,
+ *     form?: array{fields: list<CardField>, submit?: string}, for?: list<string|int>, data?: string|int, closed?: bool,
+ *     note?: string,
+ * }
+ * @phpstan-type Answer array{card: string, button: ?string, values: array<string|int, string>, data: ?string}
  * @phpstan-type PlainMessage array{
  *     id: string, conversation?: string, room?: string, to?: string, from: string, time: int, text: string,
  *     file: ?Attachment, type: string, content: ?array<string, mixed>, edited: bool, deleted: bool,
+ *     card?: Card, answer?: Answer,
  * }
  * @phpstan-type MessagePage array{messages: list<PlainMessage>, next: ?string}
  * @phpstan-type PinnedMessages array{messages: list<PlainMessage>}

@@ -171,6 +171,7 @@ export const enModeration = {
   'setting.link_previews.help': 'The nodes fetch the public pages whose links users write.',
   'setting.reports': 'Users can report messages and people',
   'setting.reports.help': '“Automatic” allows it in a public app, and in one that has a URL for reports.',
+  'setting.webhooks.cards': 'URL for answers to cards',
   'setting.webhooks.changes': 'URL for recalls, deletions, edits and blocks',
   'setting.webhooks.changes.help': 'It also gets reports of people.',
   'webhook.changes': 'Changes',

@@ -163,6 +163,7 @@ export const zhModeration = {
   'setting.link_previews.help': '节点会抓取用户所写链接指向的公开网页。',
   'setting.reports': '允许用户举报消息和他人',
   'setting.reports.help': '选择“自动”时，公开应用和填写了举报回调地址的应用会开启举报。',
+  'setting.webhooks.cards': '卡片回复回调地址',
   'setting.webhooks.changes': '撤回、删除、编辑和拉黑回调地址',
   'setting.webhooks.changes.help': '对用户的举报也发送到此地址。',
   'webhook.changes': '消息变更与拉黑',

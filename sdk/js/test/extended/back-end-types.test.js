@@ -22,6 +22,7 @@ for (const event of hongyan.verifyWebhook('', new Headers())) {
   messageText(event);
   if (event.event === 'conversation.unread') messageText((event satisfies UnreadEvent).message);
   if (event.event === 'message.edited') event.message.text satisfies string;
+  if (event.event === 'card.answered') hongyan.cards.close({ ...event.card, note: event.values.name });
   if ('sessionId' in event) event.userid satisfies string;
   // @ts-expect-error
   if (event.event === 'user.blocked') event.message;

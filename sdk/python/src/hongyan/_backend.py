@@ -5,7 +5,7 @@ from typing import Any, cast
 
 from ._app import App
 from ._call import call_api
-from ._methods import Conversations, Files, Messages, Pins, Polls, Rooms, Users
+from ._methods import Cards, Conversations, Files, Messages, Pins, Polls, Rooms, Users
 from ._plain_api import OMITTED, Omitted, PlainApi
 from ._token import Scope, sign_token
 from ._webhook import Headers, verify_webhook
@@ -50,6 +50,7 @@ class Backend:
         self.users = Users(self._api)
         self.conversations = Conversations(self._api)
         self.messages = Messages(self._api)
+        self.cards = Cards(self._api)
         self.pins = Pins(self._api)
         self.files = Files(self._api)
         self.polls = Polls(self._api)

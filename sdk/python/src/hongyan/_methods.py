@@ -8,6 +8,8 @@ from typing import Any, cast
 
 from ._plain_api import OMITTED, Omitted, PlainApi
 from .types import (
+    AnsweredCard,
+    Card,
     Conversation,
     ConversationPage,
     Id,
@@ -148,6 +150,7 @@ class Messages(Methods):
         markdown: bool | None | Omitted = OMITTED,
         notice: bool | None | Omitted = OMITTED,
         poll: NewPoll | None | Omitted = OMITTED,
+        card: Card | None | Omitted = OMITTED,
         reply_to: str | None | Omitted = OMITTED,
         type: str | None | Omitted = OMITTED,
         content: Mapping[str, Any] | None | Omitted = OMITTED,
@@ -160,6 +163,7 @@ class Messages(Methods):
             file: The `id` of an uploaded file.
             notice: Whether it is a grey line in the middle of the chat.
             poll: A poll, instead of a text or a file.
+            card: A picture, buttons, quick replies or a form for the text.
             reply_to: The id of a message.
             type: A message class of your own.
             content: The content for `type`.
@@ -175,6 +179,7 @@ class Messages(Methods):
             "markdown": markdown,
             "notice": notice,
             "poll": poll,
+            "card": card,
             "replyTo": reply_to,
             "type": type,
             "content": content,
@@ -209,15 +214,16 @@ class Messages(Methods):
         self,
         *,
         id: str,
-        text: str,
+        text: str | Omitted = OMITTED,
+        card: Card | Omitted = OMITTED,
         conversation: Id | Omitted = OMITTED,
         room: Id | Omitted = OMITTED,
         to: Id | Omitted = OMITTED,
         from_: Id | Omitted = OMITTED,
     ) -> Message:
-        """Replaces the text of a message."""
-        fields = {"id": id, "text": text, "conversation": conversation, "room": room, "to": to, "from": from_}
-        return cast(Message, self._api.send("messages/edit", fields))
+        """Replaces the text of a message, its card, or both."""
+        place = {"conversation": conversation, "room": room, "to": to, "from": from_}
+        return cast(Message, self._api.send("messages/edit", {**place, "id": id, "text": text, "card": card}))
 
     def delete(
         self,
@@ -290,6 +296,31 @@ class Polls(Methods):
         """Returns a poll with its votes. It needs one of `conversation`, `room` and `to`, and `from_` with `to`."""
         fields = {"id": id, "conversation": conversation, "room": room, "to": to, "from": from_}
         return cast(Poll, self._api.send("polls/get", fields))
+
+
+class Cards(Methods):
+    """Cards. `messages.send` sends one, and `messages.edit` changes it."""
+
+    def close(
+        self,
+        card: AnsweredCard | None = None,
+        /,
+        *,
+        id: str | Omitted = OMITTED,
+        conversation: Id | Omitted = OMITTED,
+        room: Id | Omitted = OMITTED,
+        to: Id | Omitted = OMITTED,
+        from_: Id | Omitted = OMITTED,
+        note: str | None | Omitted = OMITTED,
+    ) -> Message:
+        """Closes a card for everybody, so that it takes no more answers.
+
+        Args:
+            card: The `card` of an event. It replaces `id` and the place.
+            note: What the card shows below its text.
+        """
+        fields = {"id": id, "conversation": conversation, "room": room, "to": to, "from": from_, "note": note}
+        return cast(Message, self._api.send("cards/close", {**fields, **(card or {})}))
 
 
 class Files(Methods):

@@ -5,7 +5,7 @@ Python 3.10 lacks `NotRequired`, so the keys that can be absent are in a base cl
 
 from typing import Any, Literal, TypeAlias, TypedDict
 
-from .types import HasFrom, MayHaveWith
+from .types import AnsweredCard, HasFrom, MayHaveWith
 
 
 class _Unnamed(TypedDict, total=False):
@@ -135,6 +135,24 @@ class MessageEditedEvent(TypedDict):
     id: str
     time: int
     message: EditedMessage
+
+
+class AnswerMessage(TypedDict):
+    id: str
+
+
+class CardAnsweredEvent(TypedDict):
+    """From the `cards` webhook. `button` is `None` for a form."""
+
+    event: Literal["card.answered"]
+    id: str
+    time: int
+    user: str
+    button: str | None
+    values: dict[str, str]
+    data: str | None
+    card: AnsweredCard
+    message: AnswerMessage
 
 
 class UserBlockedEvent(TypedDict):
@@ -278,5 +296,6 @@ WebhookEvent: TypeAlias = (
     | BeforeSendEvent
     | PresenceEvent
     | RoomEvent
+    | CardAnsweredEvent
 )
 """Compare `event["event"]` to narrow it. Ignore events that you do not know, because later versions can add others."""

@@ -3,7 +3,7 @@
 Python 3.10 lacks `NotRequired`, so the keys that can be absent are in a base class.
 """
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Any, Literal, TypeAlias, TypedDict, TypeVar
 
 Id: TypeAlias = str | int
@@ -17,6 +17,8 @@ Members: TypeAlias = Mapping[Any, _R]
 
 # A class cannot declare keys that are keywords.
 HasFrom = TypedDict("HasFrom", {"from": str})
+MayHaveFrom = TypedDict("MayHaveFrom", {"from": str}, total=False)
+MayHaveFor = TypedDict("MayHaveFor", {"for": Sequence[Id]}, total=False)
 MayHaveWith = TypedDict("MayHaveWith", {"with": str}, total=False)
 
 
@@ -82,7 +84,74 @@ class UploadedFile(Attachment):
     id: str
 
 
+class _CardButton(TypedDict, total=False):
+    id: Id
+    link: str
+    style: Literal["primary", "danger"]
+
+
+class CardButton(_CardButton):
+    """It sends an answer with its `id`, or opens its `link`."""
+
+    label: str
+
+
+class CardQuickReply(TypedDict):
+    id: Id
+    label: str
+
+
+class _CardField(TypedDict, total=False):
+    type: Literal["text", "multiline", "email", "phone", "number", "date", "choice"]
+    options: Sequence[str]
+    required: bool
+
+
+class CardField(_CardField):
+    id: Id
+    label: str
+
+
+class _CardForm(TypedDict, total=False):
+    submit: str
+
+
+class CardForm(_CardForm):
+    fields: Sequence[CardField]
+
+
+class Card(MayHaveFor, total=False):
+    picture: str
+    buttons: Sequence[CardButton]
+    quickReplies: Sequence[CardQuickReply]
+    form: CardForm
+    data: Id
+    closed: bool
+    note: str
+
+
+class _AnsweredCard(TypedDict, total=False):
+    conversation: str
+    room: str
+    to: str
+
+
+class AnsweredCard(MayHaveFrom, _AnsweredCard):
+    """The card of an event, for `cards.close`."""
+
+    id: str
+
+
+class Answer(TypedDict):
+    card: str
+    button: str | None
+    values: dict[str, str]
+    data: str | None
+
+
 class _Message(TypedDict, total=False):
+    card: Card
+    answer: Answer
     conversation: str
     room: str
     to: str

@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { until } from '../../../support/wait.js';
+import { to } from '../wire.js';
 
 /** The package as the back end of an app. */
 function backendOf(app, driver) {
@@ -96,6 +97,21 @@ async function checkMessages({ run, event }) {
   assert.deepEqual([own.to, own.type], ['0', 'shop:ping']);
 }
 
+async function checkCards(app, { run, event }) {
+  const card = { buttons: [{ id: 'yes', label: '好' }], data: 7 };
+  const { id } = await run('messages.send', { fields: { to: 'mum', from: 1, text: 'Six?', card } });
+  const mum = await app.connect('mum');
+  await mum.say(to('1'), '', { content: { 'hy:answer': { card: id, button: 'yes' } } });
+
+  const answered = await event('cards');
+  assert.deepEqual(
+    [answered.event, answered.user, answered.button, answered.data],
+    ['card.answered', 'mum', 'yes', '7'],
+  );
+  const closed = await run('cards.close', { fields: { ...answered.card, note: 'Booked' } });
+  assert.deepEqual(closed.card, { ...card, data: '7', closed: true, note: 'Booked' });
+}
+
 async function checkOthers({ run, refusal }) {
   const room = await run('rooms.put', { id: 5, fields: { slowMode: 10 } });
   assert.deepEqual(room, { id: '5', slowMode: 10, readOnly: false });
@@ -113,13 +129,14 @@ async function checkOthers({ run, refusal }) {
 }
 
 export function testMethods(name, driver, options, site) {
-  const settings = { 'policy': 'public', 'hooks': ['unread', 'changes'], 'webhooks.unread_delay': 0.1 };
+  const settings = { 'policy': 'public', 'hooks': ['unread', 'changes', 'cards'], 'webhooks.unread_delay': 0.1 };
 
   async function story(app) {
     const backend = backendOf(app, driver);
     await checkUsers(backend);
     await checkConversations(backend);
     await checkMessages(backend);
+    await checkCards(app, backend);
     await checkOthers(backend);
   }
 
