@@ -9,6 +9,7 @@ import { replies } from './replies.js';
 import { messageModeration } from './message-moderation.js';
 import { selection } from './selection-loader.js';
 import { linkPreviews } from './link-previews.js';
+import { pins } from './pins.js';
 import { siteServices } from './site-services.js';
 import { cards } from './cards.js';
 import { polls } from './polls.js';
@@ -26,6 +27,7 @@ const THREAD_FEATURES = [
   cards,
   polls,
   linkPreviews,
+  pins,
   siteServices,
   // The entries of these end the menu of a message.
   selection,

@@ -10,7 +10,7 @@ import { announcesChange, hasMembers, keyOf, KIND, parseKey } from './conversati
 
 /**
  * @typedef {'list' | 'groups' | 'blocks' | 'profile' | 'names' | 'conversation' | 'thread' | 'members' | 'readers'
- *   | 'viewers' | 'permission'} Part
+ *   | 'viewers' | 'permission' | 'pins'} Part
  *   `list` to `names` exist once, and the others for each conversation. `readers`: who has read the user's newest
  *   message in a group. `viewers`: the number of people in a chatroom
  * @typedef {[part: Part, key?: string, pause?: number, spread?: number]} Outdated
@@ -56,7 +56,7 @@ const isGroup = (key) => hasMembers(parseKey(key));
  * @param {Situation['store']} store
  * @param {string} key
  */
-const spreadFor = (store, key) => Math.min(MEDIUM_PAUSE, sizeOf({ store }, key));
+export const spreadFor = (store, key) => Math.min(MEDIUM_PAUSE, sizeOf({ store }, key));
 
 /**
  * The permission after a change that can concern everybody in a conversation.

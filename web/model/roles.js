@@ -5,7 +5,7 @@
 /** @typedef {import('../../sdk/js/host/types.js').HostedGroup} HostedGroup */
 
 /** The fields of a group that is not hosted. */
-export const NOT_HOSTED = { isHosted: false, hosted: null, pinned: [], unseenPins: [], portrait: '', remark: '' };
+export const NOT_HOSTED = { isHosted: false, hosted: null, portrait: '', remark: '' };
 
 /** @param {HostedGroup} group @param {string} user a member @returns {import('../../sdk/js/host/types.js').Role} */
 export function roleOf(group, user) {

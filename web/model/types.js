@@ -52,6 +52,8 @@
  * @property {string} [hidden] id of its last message when another device removed it from the list
  * @property {number} [slowMode] seconds between two messages of a user; only chatrooms
  * @property {import('./permission.js').Restriction} [restriction] the last one that the node has told. Views use `restrictionOf`
+ * @property {boolean} [mayPin] whether the user may pin messages, as the node has last told
+ * @property {Message[]} [pins] its pinned messages, newest pin first
  */
 
 /**
@@ -109,8 +111,6 @@
  * @property {number} [readerCount] number of members with the role `read`
  * @property {string[]} [writers] the one or two members who write, if the user only reads along
  * @property {string} [formerPeer] that member, after a group of two without a subject has ended
- * @property {Message[]} [pinned] the pinned messages of a hosted group, newest pin first
- * @property {string[]} [unseenPins] ids of the pinned messages that the user does not see
  */
 
 /** @typedef {import('../../sdk/js/host/client.js').Client} Client */

@@ -61,10 +61,15 @@ export class Permissions {
     const { store } = this;
     const c = store.conversations.get(key);
     if (!c) return;
-    if (key !== store.open || !this.#needsAnswer(c)) return this.#set(c, undefined);
+    if (key !== store.open || !this.#needsAnswer(c)) {
+      c.mayPin = false;
+      return this.#set(c, undefined);
+    }
 
     const before = c.restriction;
     const answer = await this.client.permission(c.kind, c.target);
+    c.mayPin = answer.pin === true;
+    store.notify('thread');
 
     // The result of a write has arrived meanwhile, and can be newer than the answer.
     if (c.restriction !== before) return store.outdate('permission', key);

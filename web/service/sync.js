@@ -36,7 +36,7 @@ const RETRY = 3000;
 export class Sync {
   /** By part and key. @type {Map<string, Job>} */
   #jobs = new Map();
-  /** @type {Record<Part, (key: string) => unknown>} */
+  /** @type {Partial<Record<Part, (key: string) => unknown>>} */
   #loaders;
   /** @type {ReturnType<typeof setInterval> | undefined} */
   #ticks;
@@ -87,6 +87,11 @@ export class Sync {
     chat.sending.addEventListener('sent', () => this.#written());
     names.addEventListener('erased', () => chat.history.reload());
     listen(groups, 'replaced', (key) => chat.history.reloadThread(key));
+  }
+
+  /** Adds the loader of a part that a feature outdates. @param {Part} part @param {(key: string) => unknown} loader */
+  add(part, loader) {
+    this.#loaders[part] = loader;
   }
 
   /** Begins to request periodically what no frame announces. */
@@ -177,7 +182,7 @@ export class Sync {
     job.dueAt = Infinity;
     job.loadedAt = Date.now();
     try {
-      await this.#loaders[part](key);
+      await this.#loaders[part]?.(key);
     } catch (e) {
       if (isTemporary(e)) this.#outdate([part, key, RETRY]);
     }
