@@ -4,7 +4,6 @@
 
 import { usersIn } from '../model/content.js';
 import { parts } from '../parts.js';
-import { markedPreview } from '../view/preview.js';
 
 /** @typedef {import('./contacts.js').Contacts} Contacts */
 
@@ -47,7 +46,7 @@ export class ContactsLoader {
 
   async #load() {
     const { Contacts } = await parts.contacts();
-    return (this.loaded ??= new Contacts(this.#needs, { usersIn, markedPreview }));
+    return (this.loaded ??= new Contacts(this.#needs, { usersIn }));
   }
 
   /** The page loads the code together with the list. The element shows its list first. */

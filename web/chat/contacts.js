@@ -21,7 +21,6 @@ import { Tabs } from '../view/list/tabs.js';
  *
  * @typedef {object} Borrowed
  * @property {typeof import('../model/content.js').usersIn} usersIn
- * @property {typeof import('../view/preview.js').markedPreview} markedPreview
  */
 
 /**
@@ -41,7 +40,7 @@ export class Contacts {
    * @param {Needs} page it is visible
    * @param {Borrowed} borrowed
    */
-  constructor(page, { usersIn, markedPreview }) {
+  constructor(page, { usersIn }) {
     const { ui, sdk, store, names } = page;
     this.page = page;
     this.ui = ui;
@@ -57,9 +56,6 @@ export class Contacts {
 
     this.#tabs = new Tabs(ui, { contacts: () => this.#showBook(), prepare: () => this.#load().catch(() => {}) });
     this.#bars = new GroupBars(ui, store, ui.isPage ? page.host.keeping.login : ui.preferences, {
-      preview: (m) => markedPreview(ui, m, store.people),
-      jump: (id) => page.navigation.show(id, ui.t('search.gone')),
-      pins: () => this.open((views) => views.showPins(this, store.open)),
       announcement: () => this.open((views) => views.showAnnouncement(this, store.open)),
     });
 
@@ -77,10 +73,6 @@ export class Contacts {
     });
     // The server does not repeat the `changed` events that a disconnected client has missed.
     sdk.addEventListener('live', () => this.#outdate());
-    sdk.addEventListener('recall', ({ detail }) => hosted.messageChanged(detail));
-    sdk.addEventListener('amended', ({ detail }) => {
-      if (detail.what !== 'react') hosted.messageChanged(detail);
-    });
     friends.addEventListener('friends', () => this.#reviewRefused());
     ui.byId('log', HTMLElement).addEventListener('click', (e) => this.#linkClicked(e));
   }
@@ -178,12 +170,6 @@ export class Contacts {
    */
   join(link) {
     return this.ui.attempt(this.#load().then((views) => views.showPreview(this, link)));
-  }
-
-  /** @param {import('../../sdk/js/host/types.js').MessageRef} item @param {boolean} on */
-  pin(item, on) {
-    const pinning = this.hosted.after(item.target, this.sdk.hosted.pin(item, on));
-    return pinning.catch((e) => this.ui.toast(e.code === 'full' ? this.ui.t('pins.full') : this.ui.explain(e)));
   }
 
   /** Closes all dialogs and opens a conversation. @param {string} key */

@@ -45,13 +45,6 @@ export function messageActions(page) {
   const { ui, store, uploads, actions, unconfirmed } = page;
   const { t } = ui;
 
-  /** What the user can do with the pin of a message; '': nothing. */
-  const pinning = (/** @type {Item} */ item) => {
-    const group = store.people.group(keyOf(item.kind, item.target))?.hosted;
-    if (!group?.can.edit || item.to_users?.length) return '';
-    return group.pins.some(({ id }) => id === item.id) ? 'unpin' : 'pin';
-  };
-
   /** Adds the user's reaction, or removes it. @param {Item} item @param {string} emoji */
   function react(item, emoji) {
     const isOn = item.reactions?.some(
@@ -82,8 +75,6 @@ export function messageActions(page) {
     hasCards: () => page.contacts.isOffered,
     card: (item) => actions.card(item.from, keyOf(item.kind, item.target)),
     befriend: (item) => actions.befriend(item.target),
-    pinning,
-    pin: (item) => page.contacts.loaded?.pin(item, pinning(item) === 'pin'),
     reactors: (item) => actions.reactors({ ...item, reactions: otherReactions(item) }),
     recall: (items) => onWhole(items, askAndRecall),
     waiting: (item) => unconfirmed.changeOf(item),

@@ -10,7 +10,7 @@
  *
  * @typedef {'new-chat' | 'search' | 'settings' | 'header' | 'options' | 'files' | 'voice' | 'emoji' | 'reply'
  *   | 'forward' | 'edit' | 'reactions' | 'recall' | 'delete' | 'sound' | 'notifications' | 'contacts'
- *   | 'calls' | 'link-previews' | 'select' | 'replies' | 'polls'} Feature
+ *   | 'calls' | 'pins' | 'link-previews' | 'select' | 'replies' | 'polls'} Feature
  */
 
 /**

@@ -42,6 +42,7 @@ const FEATURES = [
   'forward',
   'edit',
   'reactions',
+  'pins',
   'recall',
   'delete',
   'select',

@@ -1,6 +1,6 @@
 /**
  * Keeps what the page shows of hosted groups up to date: the pictures and remarks of all, the nicknames in view, and
- * the settings and pins of those that are open, as a conversation or in a dialog.
+ * the settings of those that are open, as a conversation or in a dialog.
  *
  * `target` is the id of a group.
  *
@@ -34,10 +34,9 @@ const RETRY = 3000;
 const isFinal = (e) => UNAVAILABLE.has(code(e)) || code(e) === 'bad_frame';
 
 /**
- * What is loaded of a group since its last change. `pins`: the pinned messages were requested; `nicknames`: the users
- * whose nicknames are loaded.
+ * What is loaded of a group since its last change. `nicknames`: the users whose nicknames are loaded.
  *
- * @typedef {{settings?: Promise<HostedGroup | null>, pins: boolean, nicknames: Set<string>}} Loaded
+ * @typedef {{settings?: Promise<HostedGroup | null>, nicknames: Set<string>}} Loaded
  */
 
 export class HostedGroups {
@@ -110,19 +109,6 @@ export class HostedGroups {
   }
 
   /**
-   * A message was recalled, edited or deleted.
-   * @param {{kind: number, target: string, id: string, what?: string}} change a recall has no `what`
-   */
-  messageChanged({ kind, target, id, what }) {
-    const key = keyOf(kind, target);
-    const pins = this.store.people.group(key)?.hosted?.pins ?? [];
-    if (!pins.some((pin) => pin.id === id || what === 'clear')) return;
-    if (what === undefined) return this.outdate(target); // a recall also ends the pin
-    this.#state(key).pins = false;
-    this.#run();
-  }
-
-  /**
    * The current settings of a group.
    * @param {string} key
    * @returns {Promise<HostedGroup | null>} null: it is not hosted, or the user is not a member
@@ -164,7 +150,7 @@ export class HostedGroups {
 
   /** What is loaded of a group. Creates the entry if there is none. @param {string} key */
   #state(key) {
-    const state = this.#loaded.get(key) ?? { pins: false, nicknames: new Set() };
+    const state = this.#loaded.get(key) ?? { nicknames: new Set() };
     this.#loaded.set(key, state);
     return state;
   }
@@ -180,7 +166,7 @@ export class HostedGroups {
   }
 
   /**
-   * Starts the most urgent request: the settings and pins of open groups, then the list of all groups, then the
+   * Starts the most urgent request: the settings of open groups, then the list of all groups, then the
    * nicknames in view. Returns undefined if nothing is missing.
    * @returns {Promise<unknown> | undefined}
    */
@@ -189,9 +175,7 @@ export class HostedGroups {
     if (this.#isStopped) return undefined;
     const open = this.#openKeys();
     for (const key of open) {
-      const state = this.#state(key);
-      if (!state.settings) return this.get(key);
-      if (store.people.group(key)?.hosted && !state.pins) return this.#loadPins(key, state);
+      if (!this.#state(key).settings) return this.get(key);
     }
     if (this.#changed.size) return this.#loadList();
 
@@ -262,8 +246,8 @@ export class HostedGroups {
     const last = conversations.get(key)?.last;
     const users = last ? this.usersIn(last) : [];
     if (key === open) {
-      const { users: members = [], pinned = [] } = people.group(key) ?? {};
-      const messages = [...(threads.get(key)?.items ?? []), ...pinned];
+      const { users: members = [] } = people.group(key) ?? {};
+      const messages = [...(threads.get(key)?.items ?? []), ...(conversations.get(key)?.pins ?? [])];
       users.push(people.me.id, ...messages.flatMap(this.usersIn), ...members.slice(0, BATCH));
     }
     return [...new Set(users)].filter(isId);
@@ -289,23 +273,6 @@ export class HostedGroups {
     const count = people.group(key)?.total ? { total } : {};
     people.setGroup(key, { isHosted: true, hosted, name, portrait, remark, member: true, ...count });
     return hosted;
-  }
-
-  /** @param {string} key @param {Loaded} state */
-  async #loadPins(key, state) {
-    const { people } = this.store;
-    state.pins = true;
-    try {
-      const ids = people.group(key)?.hosted?.pins.map(({ id }) => id) ?? [];
-      const messages = ids.length ? await this.api.pins(parseKey(key).target) : [];
-      const pinned = /** @type {import('../model/types.js').Message[]} */ (messages).filter((m) => !m.recalled);
-      people.setGroup(key, { pinned, unseenPins: ids.filter((id) => !messages.some((m) => m.id === id)) });
-      this.names.load(pinned.flatMap(this.usersIn));
-    } catch (e) {
-      if (UNAVAILABLE.has(code(e))) return;
-      state.pins = false;
-      throw e;
-    }
   }
 
   /** @param {string} key @param {Loaded} state @param {string[]} users */

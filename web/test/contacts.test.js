@@ -192,14 +192,13 @@ function hostedGroups(groups) {
     members: answer('members', (target, { users }) => ({
       members: users.map((id) => ({ id, nickname: `${id} of ${target}` })),
     })),
-    pins: answer('pins', () => [groupMessage(1)]),
   };
   const names = { load() {}, loadGroups: () => asked.push('groups') };
   return { store, asked, hosted: new HostedGroups(api, store, names, usersIn) };
 }
 
 test('only the open group is requested, once, and again after a hint', async () => {
-  const groups = { club: club({ remark: 'Tuesdays', pins: [{ id: 'm001' }] }) };
+  const groups = { club: club({ remark: 'Tuesdays' }) };
   const { store, asked, hosted } = hostedGroups(groups);
   store.addMessage(groupMessage(1), false);
   store.addMessage(groupMessage(2, { target: 'plain' }), false);
@@ -208,15 +207,9 @@ test('only the open group is requested, once, and again after a hint', async () 
   await settle();
   store.addMessage(groupMessage(4), true);
   await settle();
-  assert.deepEqual(asked.splice(0), ['get club', 'pins club', 'members club']);
+  assert.deepEqual(asked.splice(0), ['get club', 'members club']);
   assert.equal(store.people.peer({ kind: 3, target: 'club' }).name, 'Tuesdays');
   assert.equal(store.people.name('bo', CLUB), 'bo of club');
-  assert.equal(store.people.group(CLUB).pinned.length, 1);
-
-  hosted.messageChanged({ kind: 3, target: 'club', id: 'm004' });
-  hosted.messageChanged({ kind: 3, target: 'club', id: 'm001', what: 'edit' });
-  await settle();
-  assert.deepEqual(asked.splice(0), ['pins club']);
 
   delete groups.club;
   hosted.outdate('club');

@@ -12,7 +12,7 @@ export const ui = { texts, t: texts.t, links: new Links(), now: () => Date.now()
 
 /** What the rows of a thread ask, for a session without limits. */
 export const rowActions = {
-  rights: () => new Rights(), check: () => undefined, menuEntries: () => [], canWrite: () => true, canChange: () => true, canForward: () => true, pinning: () => '',
+  rights: () => new Rights(), check: () => undefined, menuEntries: () => [], canWrite: () => true, canChange: () => true, canForward: () => true,
   waiting: () => undefined,
   isInGroup: ({ kind }) => kind === 2 || kind === 3,
 };

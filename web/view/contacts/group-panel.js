@@ -11,7 +11,7 @@ import { h } from '../dom.js';
 import { square } from '../profile.js';
 import { attempt, dangerRow, editText, entry, row, rows, toggle } from './controls.js';
 import { chooseOwner, dismissGroup, editManagers, editPermissions } from './group-admin.js';
-import { editAnnouncement, groupDialog, showAnnouncement, showPins } from './group-texts.js';
+import { editAnnouncement, groupDialog, showAnnouncement } from './group-texts.js';
 import { showLink } from './join.js';
 import { inviteMembers, listMembers, memberRow, memberValues, NAME_LENGTH } from './members.js';
 
@@ -181,7 +181,7 @@ class GroupPanel {
   #texts({ group, canEdit }) {
     const { contacts, ui, key } = this;
     const { t } = ui;
-    const { name, introduction, announcement, pins, can } = group;
+    const { name, introduction, announcement, can } = group;
 
     const rename = () =>
       editText(ui, { title: t('group.name'), value: name, max: NAME_LENGTH, required: true }, (text) =>
@@ -207,7 +207,6 @@ class GroupPanel {
       row(t('group.name'), name, canEdit && rename),
       row(t('announcement'), announcement || t('unset'), openAnnouncement),
       (introduction || canEdit) && row(t('introduction'), introduction || t('unset'), canEdit && editIntroduction),
-      pins.length > 0 && row(t('pins.title'), '', () => showPins(contacts, key)),
       can.invite && row(t('link.title'), '', () => showLink(contacts, group)),
     );
   }

@@ -1,17 +1,14 @@
 /**
- * The dialogs with the announcement and the pinned messages of a hosted group.
+ * The dialogs with the announcement of a hosted group.
  *
  * The announcement of a hosted group is a text for all members.
  */
 
 import { fullTime } from '../../format.js';
-import { directionOf } from '../../language/direction.js';
-import { KIND } from '../../model/conversation.js';
 import { dialog } from '../dialogs.js';
-import { h, iconButton, refill } from '../dom.js';
+import { h, refill } from '../dom.js';
 import { drawer } from '../draw.js';
 import { formatted } from '../formatted.js';
-import { markedPreview } from '../preview.js';
 import { editText, whileOpen } from './controls.js';
 
 /** @typedef {import('../../chat/contacts.js').Contacts} Contacts */
@@ -94,71 +91,5 @@ export function showAnnouncement(contacts, key) {
       formatted(group.announcement),
       group.canEdit && h('div', { class: 'dialog-actions' }, editButton(group)),
     ],
-  });
-}
-
-/** @param {Contacts} contacts @param {string} key */
-export function showPins(contacts, key) {
-  const { ui, page } = contacts;
-  const { people } = contacts.store;
-  const { t } = ui;
-  const valuesOf = (/** @type {HostedGroup} */ { target, can, pins }) => ({
-    target,
-    canEdit: can.edit,
-    isEmpty: pins.length === 0,
-    unseen: people.group(key)?.unseenPins ?? [],
-    pins: (people.group(key)?.pinned ?? []).map((m) => ({
-      id: m.id,
-      person: people.person(m.from, key),
-      text: markedPreview(ui, m, people),
-    })),
-  });
-  /** @typedef {ReturnType<typeof valuesOf>} Values */
-  const jump = (/** @type {string} */ id) => {
-    ui.closeAll();
-    page.navigation.show(id, t('search.gone'));
-  };
-
-  /** @param {Values} values @param {string} id @param {string} text */
-  const unpinButton = ({ canEdit, target }, id, text) =>
-    canEdit &&
-    iconButton('close', t('pins.remove', { text }), () => contacts.pin({ kind: KIND.group, target, id }, false));
-
-  /** @param {Values} values @param {Values['pins'][number]} pin */
-  function pinRow(values, { id, person, text }) {
-    const lines = h(
-      'span',
-      { class: 'person-text' },
-      h('span', { class: 'person-name' }, person.name),
-      h('span', { class: 'request-text', dir: directionOf(text) }, text),
-    );
-    const onclick = () => jump(id);
-    const button = h(
-      'button',
-      { type: 'button', class: 'person', 'data-focus': id, onclick },
-      ui.avatar(person),
-      lines,
-    );
-    return h('li', { class: 'member' }, button, unpinButton(values, id, text));
-  }
-
-  /** A pinned message that the user cannot see. @param {Values} values @param {string} id */
-  function unseenRow(values, id) {
-    const text = t('pins.unseen');
-    return h('li', { class: 'member' }, h('p', { class: 'pin-unseen' }, text), unpinButton(values, id, text));
-  }
-
-  groupDialog(contacts, key, {
-    name: 'pins-dialog',
-    title: t('pins.title'),
-    values: valuesOf,
-    draw(values) {
-      const visibleRows = values.pins.map((pin) => pinRow(values, pin));
-      const unseenRows = values.unseen.map((id) => unseenRow(values, id));
-      return [
-        values.isEmpty && h('p', { class: 'hint' }, t('pins.none')),
-        h('ul', { class: 'people' }, visibleRows, unseenRows),
-      ];
-    },
   });
 }

@@ -10,7 +10,7 @@ export { Book } from './book.js';
 export { askFriend, showCard } from './card.js';
 export { findPeople } from './find.js';
 export { leaveGroup, showPanel } from './group-panel.js';
-export { showAnnouncement, showPins } from './group-texts.js';
+export { showAnnouncement } from './group-texts.js';
 export { pasteLink, showPreview } from './join.js';
 export { newGroup } from './members.js';
 export { editCard } from './own-card.js';

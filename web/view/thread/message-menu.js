@@ -107,11 +107,6 @@ function* entries(ui, row, actions) {
   if (what.as === 'text' && canEdit && !answerOf(item) && !pollOf(item) && ui.has('edit'))
     yield entry('message.edit', 'compose', actions.edit);
 
-  const pinned = items.filter((one) => actions.pinning(one) === 'unpin');
-  const pinning = actions.pinning(pinned[0] ?? item);
-  if (pinning)
-    yield entry(`message.${pinning}`, 'pushpin', () => (pinned.length ? pinned : [item]).forEach(actions.pin));
-
   const isInGroup = actions.isInGroup(item);
   if (!item.mine && (isInGroup || isInRoom) && actions.hasCards()) yield entry('card', 'person', actions.card);
   if (item.mine && isInGroup) yield entry('readers.show', 'eye', () => actions.readers(items[items.length - 1]));

@@ -77,8 +77,6 @@
  * @property {() => boolean} hasCards
  * @property {(item: Item) => void} card shows the card of the sender
  * @property {(item: Item) => void} befriend sends a friend request to the receiver
- * @property {(item: Item) => 'pin' | 'unpin' | ''} pinning what the user can do with the pin of a message
- * @property {(item: Item) => void} pin pins or unpins a message
  */
 
 export {};
