@@ -5,7 +5,7 @@ mod amending;
 use super::{
     cost::Price,
     fields::{MAX_PUSH, outgoing, supported},
-    previews,
+    interactive, previews,
     strangers::GROUP_RECEIPT,
     tasks::{Converted, read, start},
     texts::{Text, Texts},
@@ -34,6 +34,10 @@ const RECEIVERS_PER_ITEM: usize = 8;
 impl Topic for MessageRequest {
     fn allows(&self, rights: &Rights) -> Result<(), Refused> {
         match self {
+            // The node replaces the receivers of an answer with those that follow from its card.
+            Self::Send(message) if !message.only.is_empty() && interactive::has_answer(&message.content) => {
+                rights.check(write(&message.conversation))
+            }
             Self::Send(message) => may_send(rights, message),
             Self::Piece { message, .. } => {
                 may_send(rights, message).and_then(|()| rights.check(Action::Guarded(Rule::Streams)))
