@@ -34,6 +34,7 @@ export function composerActions(needs, thread, slowMode) {
     },
     outgoing: (key, type, content) =>
       features.all.reduce((sent, feature) => feature.outgoing?.(key, type, sent) ?? sent, content),
+    edited: (content) => features.all.reduce((sent, feature) => feature.edited?.(sent) ?? sent, content),
     attach(key, files, fields, options) {
       thread.follow();
       files.forEach((file, i) => uploads.send(key, file, i === 0 ? fields : {}, options));

@@ -197,6 +197,7 @@ export class RepliesPanel {
       ...actions,
       // What features add belongs to the conversation's field.
       outgoing: (_key, _type, content) => content,
+      edited: (content) => content,
       send(key, _type, typed, chosen) {
         const { content, options } = asReply(typed, chosen);
         actions.send(key, 'RC:ReferenceMsg', content, options);

@@ -3,6 +3,7 @@
  */
 
 import { previewOf } from '../../sdk/js/host/content.js';
+import { webAddress } from '../format.js';
 import { describe } from './content.js';
 import { parsePlain } from './inline.js';
 import { parseMarkdown } from './markdown.js';
@@ -37,9 +38,9 @@ export function typedLinks(text) {
 export function shownPreview(message) {
   const preview = previewOf(message);
   const what = describe(message);
-  if (!preview || what.as !== 'text' || !URL.canParse(preview.url)) return null;
+  const href = webAddress(preview?.url);
+  if (!href || what.as !== 'text') return null;
 
-  const { href } = new URL(preview.url);
   const parts = what.markdown ? parseMarkdown(what.text) : parsePlain(what.text);
   return parts.flatMap(linksIn).some((link) => link.href === href) ? preview : null;
 }

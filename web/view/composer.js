@@ -39,6 +39,7 @@ import { askFiles } from './composer/send-files.js';
  * @typedef {object} ComposerActions
  * @property {(key: string, type: string, content: any, options?: SendOptions) => void} send
  * @property {(key: string, type: string, content: any) => any} outgoing what the features make of a typed message
+ * @property {(content: any) => any} edited what they make of an edit
  * @property {(key: string, files: import('../service/uploads.js').Attachment[], fields: object, options?: SendOptions) => void} attach `fields` are for the first file
  * @property {(key: string, recording: import('../service/uploads.js').Recording, fields: object, options?: SendOptions) => void} record
  * @property {(what: string) => void} typing
@@ -302,7 +303,7 @@ export class Composer {
       return;
     }
     const type = 'referMsg' in content ? 'RC:ReferenceMsg' : 'RC:TxtMsg';
-    if (this.#subject?.edits) this.actions.edit(this.#subject.edits, this.#typed(this.#subject), content);
+    if (this.#subject?.edits) this.actions.edit(this.#subject.edits, this.#typed(this.#subject), this.actions.edited(content));
     else this.actions.send(this.#key, type, this.actions.outgoing(this.#key, type, content), this.#subject?.options);
     this.#picker?.close();
     this.mentions.setText('');

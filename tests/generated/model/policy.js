@@ -53,7 +53,7 @@ export class Policy {
 
   /** The settings of the app. */
   get settings() {
-    const features = { 'calls.enabled': true, 'calls.direct': true };
+    const features = { 'calls.enabled': true, 'calls.direct': true, link_previews: true };
     if (!this.isPublic) return features;
     return {
       ...features,

@@ -97,6 +97,15 @@ export const FORMS = {
       content: { content: withBytes(phrase, LIMITS.content - '{"content":""}'.length, anyFiller(random)) },
     }),
   },
+  'with the preview of a link': {
+    isText: true,
+    make(phrase) {
+      // Nothing fetches this link.
+      const url = 'https://site.invalid/';
+      const preview = { url, title: phrase, text: phrase };
+      return { type: 'RC:TxtMsg', content: { content: `${phrase} ${url}`, 'hy:preview': preview } };
+    },
+  },
   'with an odd field': {
     isText: true,
     make: (phrase, random) => ({

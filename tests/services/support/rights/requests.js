@@ -98,6 +98,7 @@ export const requests = ({ own, others, discussion, request, cursor, subscriptio
   ['private:bo',        say(BO, 'hi')],
   ['private:bo',        piece(BO), { policy: 'policy_streams' }],
   ['private:bo',        { t: 'edit', ...own.private, content: { content: 'edited' } }],
+  ['private:bo',        { t: 'link_preview', ...BO, url: 'no link' }, { answer: 'not_supported' }],
   ['private:bo',        { t: 'react', ...others.private, emoji: '👍' }],
   ['private:bo',        { t: 'expand', ...own.private, expansion: { a: 'b' } }],
   ['private:bo',        { t: 'expand', ...others.private, expansion: { a: 'b' } }, { policy: 'policy_expansions' }],
