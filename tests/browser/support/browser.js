@@ -32,9 +32,9 @@ const AS_IN_PLAYWRIGHT = [
  * notifications, so the chat page does not offer them.
  */
 const IN_SHELL = [
-  'chat', 'chat-files', 'chat-masks', 'chat-messages', 'chat-search', 'chat-text', 'chat-writing', 'console', 'contacts', 'element', 'element-builtin', 'element-site',
+  'chat', 'chat-files', 'chat-masks', 'chat-messages', 'chat-replies', 'chat-search', 'chat-text', 'chat-writing', 'console', 'contacts', 'element', 'element-builtin', 'element-site',
   'groups', 'hosted-groups', 'public', 'public-everyday', 'uploads',
-  'long/chat-content', 'long/chat-messages', 'long/chat-search', 'long/chat-text', 'long/console', 'long/contacts',
+  'long/chat-content', 'long/chat-messages', 'long/chat-replies', 'long/chat-search', 'long/chat-text', 'long/console', 'long/contacts',
   'long/element', 'long/groups', 'extended/host-pages', 'long/hosted-groups',
 ];
 const usesShell = shellPath && IN_SHELL.some((name) => process.argv[1]?.endsWith(`/browser/${name}.test.js`));
