@@ -13,6 +13,8 @@ export class Receivers {
   reports = [];
   /** The entries that the webhook `unread` has received. */
   unread = [];
+  /** The marks that the webhook `cards` has received. */
+  answers = [];
   /** The marks that each push key has received. */
   notifications = new Map();
 
@@ -31,6 +33,10 @@ export class Receivers {
     },
     '/unread': (body) => {
       this.unread.push(...JSON.parse(body));
+      return {};
+    },
+    '/cards': (body) => {
+      this.answers.push(...marksIn(body));
       return {};
     },
     '/before_send': (body) => ({ pass: new URLSearchParams(body).get('content')?.includes(WORDS.vetoed) ? 0 : 1 }),
@@ -64,6 +70,7 @@ export class Receivers {
   webhooks({ messages, beforeSend }) {
     return {
       contacts: `${this.url}/contacts`,
+      cards: `${this.url}/cards`,
       reports: `${this.url}/reports`,
       unread: `${this.url}/unread`,
       unread_delay: 0.5,

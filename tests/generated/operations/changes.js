@@ -49,7 +49,12 @@ export async function amend(step, node, message, fields, request) {
     changeRule(model, node, subject, message),
     ...writingRules(model, node, subject, message.conversation),
   ];
-  const rules = () => (fields.device ? clientRules() : []);
+  const ofAnswer = {
+    reason: 'edits the answer to a card',
+    applies: truth(text.role === 'edit' && message.body.isAnswer),
+    steps: [],
+  };
+  const rules = () => [ofAnswer, ...(fields.device ? clientRules() : [])];
   const audience = () => audienceOfBoth(message.body.audience, model.audience(message.conversation));
   const description = `${fields.device ?? node} adds the ${text.role} ${text.phrase} to ${message.body.marker}`;
   if (text.role === 'edit') {

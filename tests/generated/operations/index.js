@@ -21,6 +21,7 @@ import { Account, KIND } from '../model/model.js';
 import { ABUSE } from './abuse.js';
 import { ACCOUNTS, issueToken } from './accounts.js';
 import { CALLS } from './calls.js';
+import { CARDS } from './cards.js';
 import { CHANGES } from './changes.js';
 import { CONTACTS, befriend } from './contacts.js';
 import { FILES } from './files.js';
@@ -46,6 +47,7 @@ export const OPERATIONS = [
   ...MESSAGES,
   ...CHANGES,
   ...PLAIN,
+  ...CARDS,
   ...STREAMS,
   ...CALLS,
   ...MEMBERS,

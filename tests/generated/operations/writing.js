@@ -47,18 +47,18 @@ export function newMessage(step, from, conversation, node) {
  *
  * @param {{node: object, only?: object[], byClient?: boolean, isOrdinary?: boolean, ownRules?: () => object[]}} context
  *   `only`: the receivers of a directed message. `isOrdinary`: only a rule may refuse it. `ownRules`: the rules
- *   of a call of the back end
+ *   of this request, such as those of a call of the back end
  */
 export async function store(step, text, { node, only, byClient, isOrdinary, ownRules = () => [] }, request) {
   const { model } = step;
   const { message, author } = text;
   const full = () => ({ reason: 'a full node has accepted', applies: truth(node.state === 'full'), steps: [] });
   const clientRules = () => [
-    model.policy.rule('directed', only),
+    model.policy.rule('directed', only && !text.isAnswer),
     directedRule(model, node, author, message.conversation, only),
     ...writingRules(model, node, author, message.conversation),
   ];
-  const rules = () => [full(), ...(byClient ? clientRules() : ownRules())];
+  const rules = () => [full(), ...(byClient ? clientRules() : []), ...ownRules()];
   const isKept = (account) =>
     byClient && only && account !== author ? not(isOmitted(model, node, author, account)) : YES;
   const audience = () => {

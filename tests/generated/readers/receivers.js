@@ -45,6 +45,11 @@ export const RECEIVERS = [
     },
   },
   {
+    name: 'webhook cards',
+    obeys: OBEYS.stream,
+    read: (check) => check.compare(undefined, check.cluster.receivers.answers, (text) => text.isAnswer, 'the receiver'),
+  },
+  {
     name: 'webhook contacts',
     read(check) {
       const { cluster, model } = check;

@@ -50,6 +50,9 @@ const publishToCy = (more) => api('message/private/publish', { ...TEXT, toUserId
 const publishToClub = (more) => api('message/group/publish', { ...TEXT, toGroupId: 'club', ...more });
 const sendToCy = plainCall('messages/send', { to: 'cy', from: 'bo', text: 'hello' });
 const sendToClub = plainCall('messages/send', { conversation: 'club', from: 'bo', text: 'hello' });
+const YES = { buttons: [{ id: 'yes', label: 'Yes' }] };
+const sendCard = plainCall('messages/send', { to: 'cy', from: 'bo', text: 'hello', card: YES });
+const CARD = { to: 'cy', from: 'bo', id: 'MESSAGE' };
 const STREAM = { fromUserId: 'bo', messageUID: 'MESSAGE', seq: 1 };
 
 /** The rows for changes of a message that bo has sent. */
@@ -176,6 +179,17 @@ export const MESSAGES = [
       ),
     ],
     effects: SENT,
+  },
+  {
+    action: 'close a card',
+    kind: 1,
+    given: [sendCard],
+    ways: [plainCall('cards/close', CARD), plainCall('messages/edit', { ...CARD, card: { ...YES, closed: true } })],
+    effects: {
+      history: ['+bo: hello', '-bo: hello\n\n[Yes]'],
+      ownHistory: ['+bo: hello', '-bo: hello\n\n[Yes]'],
+      frames: { 'amend edit': 'bo cy' },
+    },
   },
   {
     action: 'send a message (group)',
