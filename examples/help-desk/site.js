@@ -1,9 +1,11 @@
 /** A pretend shop with help articles, and a page for its agents. Its chat is in `chat/`. */
 
+import express from 'express';
 import { listen, pretendSite } from '../shared/pretend-site.js';
 import { chatToken, openConversation, startAssistant } from './chat/backend.js';
 import { model } from './model.js';
 import { AGENTS } from './staff.js';
+import { transcribe, translate } from './stand-ins.js';
 import { TEXTS } from './texts.js';
 import { Ticket, tickets } from './tickets.js';
 
@@ -39,6 +41,13 @@ site.post('/tickets/:id/close', only('agent'), async ({ user, texts, params }, r
   if (await tickets.get(params.id)?.close(user)) response.end();
   else response.status(409).type('text').send(texts.notYours);
 });
+
+// Such services cost money, so only agents can use them.
+for (const [path, service] of Object.entries({ '/translate': translate, '/transcribe': transcribe })) {
+  site.post(path, only('agent'), express.json({ type: '*/*', limit: '1mb' }), async ({ body, texts }, response) => {
+    response.json({ text: await service(body, texts) });
+  });
+}
 
 await startAssistant(tickets);
 listen(site);

@@ -18,6 +18,9 @@ export const TEXTS = {
     closed: 'This ticket is closed. Write again to reopen it.',
     take: 'Take this ticket',
     close: 'Close this ticket',
+    savedReply: 'Ask for the order number',
+    askForOrder: 'Could you tell me the number of your order?',
+    transcript: 'A speech service would write the words of this recording here.',
     notWaiting: 'This ticket is not waiting for an agent.',
     notYours: 'Only the agent who has taken this ticket can close it.',
     // Replaces texts of the agents' chat.
@@ -70,6 +73,9 @@ export const TEXTS = {
     closed: '本次服务已结束。如有其他问题，请直接留言。',
     take: '接入工单',
     close: '结束工单',
+    savedReply: '询问订单号',
+    askForOrder: '请问你的订单号是多少？',
+    transcript: '接入语音识别服务后，这里会显示语音的内容。',
     notWaiting: '该工单不在排队中。',
     notYours: '只有接入该工单的客服才能结束它。',
     wording: {

@@ -2,6 +2,12 @@ import { Chat, ChatProvider, useUnread } from 'hongyan/react';
 import { StrictMode, useState } from 'react';
 import { createRoot } from 'react-dom/client';
 
+/** A message of the application's own class. Its sender chooses the content, so check each field. */
+function Order({ id }: { id: number }) {
+  const [isOpen, setOpen] = useState(false);
+  return <button onClick={() => setOpen(!isOpen)}>Order {id}{isOpen && ' is on its way'}</button>;
+}
+
 /** The pages of an application. The number is live on each of them. */
 function Pages() {
   const [page, setPage] = useState<'home' | 'inbox'>('inbox');
@@ -14,7 +20,10 @@ function Pages() {
       </nav>
       <p role="status">{unread} unread</p>
       {page === 'inbox' ? (
-        <Chat style={{ '--hongyan-accent': '#087ea4' }}>
+        <Chat
+          style={{ '--hongyan-accent': '#087ea4' }}
+          renderers={{ 'app:Order': { render: ({ content }) => <Order id={Number(content.id)} />, preview: () => '[Order]' } }}
+        >
           <p slot="empty">Nobody has written to you yet.</p>
         </Chat>
       ) : (

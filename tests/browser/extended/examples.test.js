@@ -165,6 +165,14 @@ it('the component and the hook for React share one session, also while no chat i
   await page.locator('.chat-open', { hasText: 'are you there?' }).click();
   await page.getByText('0 unread', { exact: true }).waitFor();
   assert.equal(sockets.length, 1);
+
+  const order = await peer.send({ kind: 1, target: 'badge', type: 'app:Order', content: { id: 7 } });
+  await page.getByRole('button', { name: 'Order 7' }).click();
+  await peer.send(text('a change of the count renders the page again', 'badge'));
+  await page.locator('.message', { hasText: 'a change of the count' }).waitFor();
+  await page.getByRole('button', { name: 'Order 7 is on its way' }).waitFor();
+  await peer.recall(order);
+  await page.getByRole('button', { name: 'Order 7' }).waitFor({ state: 'detached' });
 });
 
 it('a server can render the components for React', async () => {
@@ -239,6 +247,9 @@ it('the declarations type methods and events, and reject mistakes', async () => 
     chat.subject = { title: 'Road bike', link: '/bikes/7' } satisfies Subject;
     chat.prepare = ({ group }) => fetch('/chats/' + group);
     chat.actions = { message: [{ label: 'Save', run: ({ id }, { group }) => id + group, shows: ({ mine }) => mine }] } satisfies Actions;
+    chat.actions = { composer: [{ label: 'Thanks', run: ({ group }) => chat.insert('Thanks, ' + group) }] };
+    chat.getTranslation = ({ text, language }) => fetch('/translate/' + language, { method: 'POST', body: text });
+    chat.getTranscript = async ({ url }) => ({ text: url });
     (await client.groups())[0].subject?.title satisfies string | undefined;
     (await client.members(3, 'bike')).peer satisfies string | undefined;
     // @ts-expect-error

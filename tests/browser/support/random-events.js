@@ -87,6 +87,25 @@ async function select(w) {
   await click(w, `#rows > :nth-last-child(${w.pick([1, 2, 3])}) > .message-check`);
 }
 
+/** Runs in the page. Asks for a translation or a transcript of one of the last messages, if it has that entry. */
+function derive(chat, [n, result]) {
+  const { shadowRoot } = chat;
+  const answer = () => result ?? new Promise(() => {});
+  Object.assign(chat, { getTranslation: answer, getTranscript: answer });
+  chat.actions = { composer: result ? [{ label: result, run() {} }] : [] };
+
+  // The element applies its properties in a microtask.
+  return Promise.resolve().then(() => {
+    const bubbles = [...shadowRoot.querySelectorAll('#rows .theirs .bubble')];
+    bubbles.at(-1 - (n % bubbles.length))?.dispatchEvent(new MouseEvent('contextmenu', { bubbles: true }));
+    const labels = ['translate', 'transcribe'].map((key) => window.spied.texts.t(key));
+    const entries = [...shadowRoot.querySelectorAll('[role=menuitem]')];
+    const entry = entries.find(({ textContent }) => labels.includes(textContent));
+    if (entry) entry.click();
+    else entries[0]?.dispatchEvent(new KeyboardEvent('keydown', { key: 'Escape', bubbles: true }));
+  });
+}
+
 /** No frame tells of this change. The chat asks when the user returns to it. */
 async function unannounced(w, change) {
   await change;
@@ -168,6 +187,7 @@ export const EVENTS = {
   layout: (w) => setAttribute(w, 'layout', ['', 'compact']),
   greeting: (w) => setAttribute(w, 'greeting', ['', w.word()]),
   search: (w) => w.visitor.run(typeQuery, w.pick(['word', 'b', ''])),
+  translation: (w) => w.visitor.run(derive, [w.pick([0, 1]), w.pick([w.word(), w.word(), '', null])]),
   select,
   'end of a selection': (w) => click(w, '.selection-bar:not([hidden]) button'),
   async details(w) {
