@@ -24,7 +24,7 @@ const ROUNDS = isLong ? 3 : 1;
 /** Refusals of an event that does not fit the state. */
 const REFUSALS = ['not_member', 'not_allowed', 'not_found', 'blocked', 'muted'];
 
-useChatPage();
+useChatPage([], (server) => server.command('app', 'set', server.key, 'link_previews=true'));
 
 /** Runs in the page before its scripts. Finds the chat's texts and sockets, and counts the changes of its store, and the frames. */
 function spy() {

@@ -136,6 +136,12 @@ async function card(w) {
   await (choice ? w.me.answer(message, choice) : backend().cards.close({ ...place, id: message.id, note: w.word() }));
 }
 
+/** Nothing fetches its link. */
+function linkPreview(w) {
+  const url = `https://site.invalid/${w.word()}`;
+  return send(w, 'RC:TxtMsg', { content: url, 'hy:preview': { url, title: w.word() } });
+}
+
 const isOwnText = (m) => m.mine && m.type === 'RC:TxtMsg' && m.origin !== 'server' && !answerOf(m);
 const member = (w) => ({ groupId: w.group, userId: anybody(w).user });
 
@@ -143,6 +149,7 @@ const member = (w) => ({ groupId: w.group, userId: anybody(w).user });
 export const EVENTS = {
   ...Object.fromEntries(Object.entries(CONTENTS).map(([type, content]) => [type, (w) => send(w, type, content(w))])),
   mention,
+  linkPreview,
   card,
   quote: (w) => withMessage(w, quote),
   edit: (w) => withMessage(w, (client, m) => client.edit(m, { content: w.word() }), isOwnText),
