@@ -658,7 +658,7 @@ export const en = {
   'setting.webhooks.lists': 'Form of lists',
   'setting.webhooks.guarded': 'Webhooks that may reach only public addresses',
   'setting.webhooks.guarded.help':
-    'One on each line: messages, presence, rooms, contacts, reports, unread or before_send. They need HTTPS. A URL that the role “One app” sets is added by itself.',
+    'One on each line: messages, presence, rooms, contacts, reports, unread, changes, cards or before_send. They need HTTPS. A URL that the role “One app” sets is added by itself.',
   'setting.oidc.issuer': 'Issuer',
   'setting.oidc.client_id': 'Client ID',
   'setting.oidc.client_secret': 'Client secret',

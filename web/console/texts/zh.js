@@ -630,7 +630,7 @@ export const zh = {
   'setting.webhooks.lists': '列表参数格式',
   'setting.webhooks.guarded': '仅允许访问公网的回调',
   'setting.webhooks.guarded.help':
-    '每行一个：messages、presence、rooms、contacts、reports、unread 或 before_send。这些回调必须使用 HTTPS。应用管理员填写的地址会自动加入。',
+    '每行一个：messages、presence、rooms、contacts、reports、unread、changes、cards 或 before_send。这些回调必须使用 HTTPS。应用管理员填写的地址会自动加入。',
   'setting.oidc.issuer': 'Issuer 地址',
   'setting.oidc.client_id': 'Client ID',
   'setting.oidc.client_secret': 'Client Secret',
