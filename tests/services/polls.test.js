@@ -117,7 +117,7 @@ withTeam('nobody edits a poll, makes one by an edit, or removes the votes of oth
   assert.match((await app.backend.try('message/group/modify', lock)).errorMessage, /poll cannot/);
 
   await ann.outcomes(react(poll, '1️⃣'), react(poll, '💩'));
-  const removal = (emoji) => ({ t: 'remove_reaction', ...TEAM, id: poll.id, emoji });
+  const removal = (emoji) => ({ t: 'reaction_remove', ...TEAM, id: poll.id, emoji });
   assert.deepEqual(await tom.outcomes(removal('💩'), removal('1️⃣')), ['ok', 'not_allowed']);
   assert.deepEqual(await voters(app, poll), [['ann'], [], []]);
 });

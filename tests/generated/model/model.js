@@ -102,6 +102,7 @@ export class Message {
   hidden = new Map();
   /** Whether the back end has forbidden edits and expansions by clients. */
   isLocked = false;
+  isPoll = false;
   /** The accounts that its sender has chosen, if it is only for some members. */
   receivers;
   /** Whether it is from another service. */
@@ -128,6 +129,8 @@ export class Message {
   }
 
   noteContent(content) {
+    // Of several copies, the first is the message.
+    if (!this.body) this.isPoll = content['hy:poll'] !== undefined;
     const mentioned = content.mentionedInfo?.userIdList;
     this.isWithheld ||= mentioned !== undefined && !Array.isArray(mentioned);
   }

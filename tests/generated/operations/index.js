@@ -35,6 +35,7 @@ import { LINKS } from './links.js';
 import { MESSAGES } from './messages.js';
 import { MODERATION } from './moderation.js';
 import { PLAIN } from './plain.js';
+import { POLLS } from './polls.js';
 import { REQUESTS } from './requests.js';
 import { RULES, setWord } from './rules.js';
 import { STREAMS } from './streams.js';
@@ -47,6 +48,7 @@ export const OPERATIONS = [
   ...MESSAGES,
   ...CHANGES,
   ...PLAIN,
+  ...POLLS,
   ...CARDS,
   ...STREAMS,
   ...CALLS,

@@ -90,6 +90,13 @@ export const FORMS = {
     isText: true,
     make: (phrase) => ({ type: 'RC:TxtMsg', content: { content: phrase } }),
   },
+  poll: {
+    isText: true,
+    make(phrase, random) {
+      const content = random.pick([`${phrase}\n1️⃣ Yes\n2️⃣ No`, `Which?\n1️⃣ None\n2️⃣ ${phrase}`]);
+      return { type: 'RC:TxtMsg', content: { content, 'hy:poll': { multiple: true } } };
+    },
+  },
   'at the size limit': {
     isText: true,
     make: (phrase, random) => ({
