@@ -86,7 +86,9 @@ export function plainCall(name, fields) {
   return new Step('api', `api/${name}`, async (scene) => {
     const { node, backend } = scene.stage;
     try {
-      return { isDone: true, answer: await callPlain(node, name, scene.fill(fields), { app: backend }) };
+      const answer = await callPlain(node, name, scene.fill(fields), { app: backend });
+      if (name === 'messages/send') scene.values.MESSAGE = answer.id;
+      return { isDone: true, answer };
     } catch (failure) {
       if (!failure.status) throw failure;
       return { isDone: false, answer: { error: failure.error, message: failure.message } };
