@@ -79,7 +79,7 @@ describe('hosted groups on the chat page', () => {
     await bo.page.reload();
     await bo.page.locator('.bar-pin').waitFor();
     assert.equal(await bo.page.locator('.bar-announcement').count(), 0, 'it was read');
-    await press(ann.page.locator('#bars'), 'All (1)');
+    await press(ann.page.locator('#pins'), 'All (1)');
     await ann.shot('pins-desk');
     await press(dialog(ann, 'Pinned messages'), 'Unpin');
     await bo.page.locator('.bar-pin').waitFor({ state: 'detached' });

@@ -213,7 +213,8 @@ describe('names and lists', { concurrency: 3 }, () => {
     await owner.ok('hosted_pin', { target, id, on: true });
     await owner.ok('hosted_invite', { target, users: ['guest'] });
     assert.deepEqual((await guest.ok('hosted_pins', { target })).messages, []);
-    assert.deepEqual(ids((await guest.group(target)).pins), [id]);
+    assert.deepEqual((await guest.group(target)).pins, []);
+    assert.deepEqual(ids((await owner.group(target)).pins), [id]);
     await guest.ok('hosted_pin', { target, id, on: false });
     assert.deepEqual((await owner.group(target)).pins, []);
   });

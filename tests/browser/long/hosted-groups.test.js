@@ -120,7 +120,7 @@ describe('hosted groups on the chat page', () => {
     for (const one of [hank, iris]) await one.leave();
   });
 
-  it('show pins from before joining as placeholders, and never their id after their end', async (t) => {
+  it('show no pins from before joining, and never their id after their end', async (t) => {
     const [owner] = await Promise.all([connect(t, 'nora'), Person.server.token('otto', 'Otto')]);
     const { target } = await owner.hosted.create('Band', {
       introduction: 'We play jazz',
@@ -134,12 +134,13 @@ describe('hosted groups on the chat page', () => {
     await otto.page.locator('.request .person').click();
     await dialog(otto, 'Join a group').getByText('We play jazz').waitFor();
     await press(dialog(otto, 'Join a group'), 'Join the group');
-    await press(otto.page.locator('#bars'), 'All (1)');
-    await shows(dialog(otto, 'Pinned messages').locator('li'), ['A message from before you joined']);
-    await inspect(otto, 'pins-unseen-desk');
+    await otto.page.locator('#input').waitFor();
+    await owner.hosted.pin(await say(owner, target, 'New tune'));
+    await press(otto.page.locator('#pins'), 'All (1)');
+    await shows(dialog(otto, 'Pinned messages').locator('.pin-text'), ['New tune']);
     await press(dialog(otto, 'Pinned messages'), 'Unpin');
     await dialog(otto, 'Pinned messages').getByText('No message is pinned.').waitFor();
-    assert.deepEqual((await owner.hosted.get(target)).pins, []);
+    assert.equal((await owner.hosted.get(target)).pins.length, 1);
     await otto.page.keyboard.press('Escape');
 
     await press(await openPanel(otto), 'Group name');

@@ -10,7 +10,7 @@ import { Person } from './person.js';
 import { WIDE } from './voice.js';
 
 const PICTURE = await readFile(new URL('../../../web/icon-192.png', import.meta.url), 'base64');
-const FEATURES = ['options', 'new-chat', 'header', 'contacts', 'calls', 'reactions', 'files', 'search'];
+const FEATURES = ['options', 'new-chat', 'header', 'contacts', 'calls', 'reactions', 'pins', 'files', 'search'];
 
 const api = (path, form) => Person.server.api(path, form);
 const pictureUrl = (w) => `${Person.server.origin}/icon-192.png?${w.word()}`;
@@ -160,6 +160,7 @@ export const EVENTS = {
       (m) => m.mine,
     ),
   reaction: (w) => withMessage(w, (client, m) => client.react(m, w.pick(['👍', '🎉']))),
+  pin: (w) => withMessage(w, (client, m) => client.pinMessage(m, w.pick([true, true, false]))),
   receipt: (w) => withMessage(w, (client, m) => client.read(m.kind, m.target, m.id)),
   typing: (w) => send(w, 'RC:TypSts', { typingContentType: w.pick(['RC:TxtMsg', 'RC:VcMsg']) }, { status: true }),
 

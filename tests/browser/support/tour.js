@@ -23,6 +23,7 @@ const SCREENS = {
   blocked: [['#options', entry('block'), '.question .danger'], '#notice .link'],
   unblocked: [['#notice .link'], '#input'],
   conversation: [['#back:visible, #tab-chats:visible', HIKE], '.bar'],
+  pins: [['.bar-pin .link'], '.pins-dialog .person'],
   messages: [['#pill'], '#pill[hidden] >> xpath=..'],
   'message menu': [['.theirs .message-more >> nth=-1'], '.menu-emoji'],
   selection: [['.theirs .message-more >> nth=-1', entry('check')], '.message-check'],

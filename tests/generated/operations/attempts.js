@@ -196,6 +196,12 @@ const CHATROOMS = [
     isPossible: ({ roomMessage }) => roomMessage,
     frame: ({ roomMessage }) => ({ t: 'delete', ...ROOM, id: roomMessage.id }),
   },
+  {
+    name: 'pin a message',
+    needs: ['moderating'],
+    isPossible: ({ roomMessage }) => roomMessage,
+    frame: ({ roomMessage }) => ({ t: 'pin_message', ...ROOM, id: roomMessage.id }),
+  },
   { name: 'mute', needs: ['moderating'], frame: ({ victim }) => ({ t: 'mute', ...ROOM, user: victim }) },
   { name: 'ban', needs: ['moderating'], frame: ({ victim }) => ({ t: 'ban', ...ROOM, user: victim }) },
   {

@@ -210,7 +210,7 @@ export const HOSTED_SETTINGS = [
       const on = random.chance(fact.value === YES ? 0.4 : 0.95);
       const isVisible = isCertainlyVisible(message.body, subject) && (message.isShared || message.node === node);
       await act(step, caller, {
-        frame: { t: 'hosted_pin', target: group.target, id: message.id, on },
+        frame: { t: random.pick(['hosted_pin', 'pin_message']), ...group.address(subject), id: message.id, on },
         group,
         rules: [
           rule('lacks the permission', not(new Roles(model, group, node).may(subject, 'edit'))),
@@ -221,7 +221,7 @@ export const HOSTED_SETTINGS = [
           ),
           doubt(truth(!isVisible || message.isDirected)),
         ],
-        changes: () => [[fact, truth(on)], ...overwriting(model, node, ['pin', group], fact)],
+        changes: () => [[fact, truth(on)]],
       });
     },
   }),

@@ -34,6 +34,7 @@ import { JOINING } from './joining.js';
 import { LINKS } from './links.js';
 import { MESSAGES } from './messages.js';
 import { MODERATION } from './moderation.js';
+import { PINS } from './pins.js';
 import { PLAIN } from './plain.js';
 import { POLLS } from './polls.js';
 import { REQUESTS } from './requests.js';
@@ -48,6 +49,7 @@ export const OPERATIONS = [
   ...MESSAGES,
   ...CHANGES,
   ...PLAIN,
+  ...PINS,
   ...POLLS,
   ...CARDS,
   ...STREAMS,

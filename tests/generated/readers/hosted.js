@@ -4,7 +4,7 @@ import { call } from '../clients/http.js';
 import { openRequest } from '../model/contacts.js';
 import { PERMISSIONS, Roles } from '../model/hosted.js';
 import { MAYBE, NO, YES, and, is, not, or, truth } from '../model/logic.js';
-import { OBEYS } from '../model/visibility.js';
+import { CONDITIONS, OBEYS } from '../model/visibility.js';
 import { allPages, marksOf } from './clients.js';
 import { listOf, queryAll } from './contacts.js';
 
@@ -74,8 +74,8 @@ async function readGroup(check, viewer, session, group) {
   for (const id of new Set([...pins, ...model.facts('pin', group).map(({ key }) => key[2])])) {
     check.expectTruth(
       pins.includes(id),
-      isListedPin(model, group, id),
-      ['shows a pin that is removed', 'lacks a pin'],
+      isListedPin(model, group, id, viewer),
+      ['shows a pin that is removed, or whose message its reader does not see', 'lacks a pin'],
       about(check, group, id),
     );
   }
@@ -108,20 +108,15 @@ async function forOwnGroups(check, viewer, session, t, work) {
   }
 }
 
-/** A pin can end with the erasure of the user who has set it. */
-function isPinned(model, group, id) {
-  const { value, step } = model.fact('pin', group, id);
-  return and(value, or(MAYBE, not(step?.subject.erased ?? NO)));
-}
+const isPinned = (model, group, id) => model.fact('pin', group, id).value;
 
-/**
- * A group lists a pin even to members who do not see its message. The pin can end when the message is recalled or
- * erased.
- */
-function isListedPin(model, group, id) {
+/** A group lists only the pins whose messages the viewer sees. */
+function isListedPin(model, group, id, viewer) {
   const messages = model.messages.filter((message) => message.conversation === group && message.id === id);
-  const isGone = or(...messages.flatMap(({ recalled, from }) => [recalled, from.erased]));
-  return and(isPinned(model, group, id), or(MAYBE, not(isGone)));
+  // An edit replaces the text of a message, but does not end its pin.
+  const conditions = OBEYS.state.filter((name) => name !== 'edit').map((name) => CONDITIONS[name]);
+  const isSeen = ({ body }) => (body ? and(...conditions.map(({ holds }) => holds(body, viewer))) : MAYBE);
+  return and(isPinned(model, group, id), or(NO, ...messages.map(isSeen)));
 }
 
 /** A dismissal removes all who have joined before it, also on the other side of a partition. */

@@ -21,6 +21,7 @@ import { HOSTED } from './hosted.js';
 import { MODERATION } from './moderation.js';
 import { NODES } from './nodes.js';
 import { PERMISSIONS } from './permissions.js';
+import { PINS } from './pins.js';
 import { RECEIVERS } from './receivers.js';
 import { REPLIES } from './replies.js';
 import { SESSIONS } from './sessions.js';
@@ -32,6 +33,7 @@ export const READERS = [
   ...SESSIONS,
   ...CLIENTS,
   ...REPLIES,
+  ...PINS,
   ...CONTACTS,
   ...HOSTED,
   ...SUBJECTS,

@@ -20,7 +20,7 @@ const INVITED = [
 
 function reads(where) {
   const lists = ['conversations', 'groups', 'hosted_groups', 'requests', 'contacts'];
-  const ofGroup = ['history', 'conversation', 'members', 'hosted', 'hosted_members', 'hosted_pins'];
+  const ofGroup = ['history', 'conversation', 'members', 'hosted', 'hosted_members', 'hosted_pins', 'pinned_messages'];
   const period = { startTime: Date.now() + 60_000, endTime: Date.now() - 3_600_000, includeStart: true };
   return [
     ...lists.map((t) => frame('bo', t)),
@@ -90,7 +90,16 @@ function formerMember(where, given, leave, later, shown) {
 
 const QUIT = api('group/quit', { groupId: 'club', userId: 'bo' });
 const MESSAGE = [say('ann', GROUP, SECRET), PIN];
-const OF_MESSAGE = ['history', 'search', 'hosted_pins', 'qryGMsg', 'qryMsg', 'v3/message/group/query', 'catch-up'];
+const OF_MESSAGE = [
+  'history',
+  'search',
+  'hosted_pins',
+  'pinned_messages',
+  'qryGMsg',
+  'qryMsg',
+  'v3/message/group/query',
+  'catch-up',
+];
 const announce = (announcement) => hosted('ann', 'set', { set: { announcement } });
 const TEXTS = [
   hosted('ann', 'set', {

@@ -11,7 +11,7 @@ import { binary } from '../../support/node-process.js';
 const READS = {
   frame: `blocked blocks call_get card contacts conversation conversations directory find friend_remarks groups history
     hosted hosted_groups hosted_members hosted_pins imported members penalties permission profile push_key readers
-    requests room_info search unread users`,
+    pinned_messages requests room_info search unread users`,
   topic: `aliUrl chrmPull minioUrl pullKV pullMsg pullSeAtts pullUS qnUrl qryCHMsg qryGMsg qryMsg qryMsgRead
     qryMsgReadCntBatch qryPMsg qryRLBatch qryRelationFilter qryRelationR qrySMsg qryUnpush queryChrmI s3Url stcUrl`,
   api: `conversation/{attribute,notification,type/notification}/get entrust/{group,joined/group}/query
@@ -23,7 +23,7 @@ const READS = {
     v3/message/{chatroom,group,private}/query chatroom/{ban/check,get,query,user/exist,users/exist}
     chatroom/{ban,entry,keepalive,message/priority,user,user/ban,user/ban/whitelist,user/whitelist,whitelist}/query
     chatroom/user/{block,gag}/list api/users/unread api/polls/get
-    api/conversations/{get,list} api/{messages/list,usage/get}`,
+    api/conversations/{get,list} api/{messages/list,pins/list,usage/get}`,
   console: `{api,audit,events,groups,logins,users,words}.list {apps,groups,users}.show apps.secrets history overview
     messages.{content,find,why} reports.{context,file,list,people} rooms.{list,messages,show} session
     users.{export,friends,penalties} usage.get`,
@@ -33,7 +33,7 @@ const READS = {
 
 /** Each is the only entry point of its action, so there is nothing to compare. */
 const ALONE = {
-  frame: `call call_{answer,end,refuse,relay,select,signal} group_create hosted_link hosted_pin mark_unread react report
+  frame: `call call_{answer,end,refuse,relay,select,signal} group_create hosted_link mark_unread react report
     report_user`,
   console: 'reports.close',
   api: `group/{history/set,prepare} group/user/ban/whitelist/{add,rollback} message/{history/delete,online/broadcast}

@@ -112,6 +112,15 @@ async function checkCards(app, { run, event }) {
   assert.deepEqual(closed.card, { ...card, data: '7', closed: true, note: 'Booked' });
 }
 
+async function checkPins({ run }) {
+  const place = { to: 'mum', from: 1 };
+  const message = await run('messages.send', { fields: { ...place, text: 'Room 4' } });
+  await run('pins.add', { fields: { ...place, id: message.id } });
+  assert.deepEqual(await run('pins.list', { fields: place }), { messages: [message] });
+  await run('pins.remove', { fields: { ...place, id: message.id } });
+  assert.deepEqual(await run('pins.list', { fields: place }), { messages: [] });
+}
+
 async function checkOthers({ run, refusal }) {
   const room = await run('rooms.put', { id: 5, fields: { slowMode: 10 } });
   assert.deepEqual(room, { id: '5', slowMode: 10, readOnly: false });
@@ -137,6 +146,7 @@ export function testMethods(name, driver, options, site) {
     await checkConversations(backend);
     await checkMessages(backend);
     await checkCards(app, backend);
+    await checkPins(backend);
     await checkOthers(backend);
   }
 
