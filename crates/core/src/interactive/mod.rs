@@ -37,7 +37,7 @@ impl<'a> Fields<'a> {
             return None;
         }
 
-        let members: BTreeMap<String, &RawValue> = serde_json::from_slice(json).ok()?;
+        let members = json::members(json)?;
         members.keys().any(|name| name.starts_with(PREFIX)).then_some(Self(members))
     }
 
@@ -89,6 +89,12 @@ mod tests {
             assert_eq!(fields.get("hy:a"), Some(2.into()), "{name}");
             assert_eq!(fields.without("hy:a").text(), r#"{"n":1e999}"#, "{name}");
         }
+    }
+
+    #[test]
+    fn an_odd_name_hides_no_field() {
+        let content = Content::trusted(r#"{"\ud800":0,"hy:a":1}"#.into());
+        assert_eq!(Fields::of(&content).unwrap().get("hy:a"), Some(1.into()));
     }
 
     #[test]

@@ -56,6 +56,12 @@ fn salvage(raw: &RawValue, levels: usize) -> Value {
     }
 }
 
+/// The members of an object as they were written. Half of a surrogate pair in one name hides no other member.
+pub(crate) fn members(object: &[u8]) -> Option<BTreeMap<String, &RawValue>> {
+    let members: BTreeMap<Lossy, &RawValue> = serde_json::from_slice(object).ok()?;
+    Some(members.into_iter().map(|(Lossy(name), value)| (name, value)).collect())
+}
+
 /// A JSON string in which halves of surrogate pairs are replaced.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct Lossy(String);
