@@ -21,7 +21,7 @@ function recordingUrl({ ui }, input) {
 
   // Clients use several forms of base64.
   const bytes = fromBase64(input) ?? new Uint8Array();
-  const data = btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(''));
+  const data = btoa([...bytes].map((byte) => String.fromCharCode(byte)).join(''));
   return `data:${audioType(bytes) || 'application/octet-stream'};base64,${data}`;
 }
 
