@@ -4,7 +4,7 @@
  */
 
 import { readFile } from 'node:fs/promises';
-import { answerOf, cardOf } from '../../../sdk/js/hongyan.js';
+import { answerOf, cardOf, pollOf } from '../../../sdk/js/hongyan.js';
 import { backend, publishCard } from './cards.js';
 import { Person } from './person.js';
 import { WIDE } from './voice.js';
@@ -142,7 +142,15 @@ function linkPreview(w) {
   return send(w, 'RC:TxtMsg', { content: url, 'hy:preview': { url, title: w.word() } });
 }
 
-const isOwnText = (m) => m.mine && m.type === 'RC:TxtMsg' && m.origin !== 'server' && !answerOf(m);
+/** Somebody starts a poll, and somebody votes in one. The element's user can click on an option. */
+async function poll(w) {
+  const { client, place } = actor(w);
+  await client.sendPoll(place, { question: w.word(), options: [w.word(), w.word()], multiple: w.pick([true, false]) });
+  await withMessage(w, (voter, m) => voter.vote(m, [w.pick([0, 1])]), pollOf);
+  await click(w, '.poll-option');
+}
+
+const isOwnText = (m) => !pollOf(m) && m.mine && m.type === 'RC:TxtMsg' && m.origin !== 'server' && !answerOf(m);
 const member = (w) => ({ groupId: w.group, userId: anybody(w).user });
 
 /** @type {Record<string, (w: any) => unknown>} */
@@ -151,6 +159,7 @@ export const EVENTS = {
   mention,
   linkPreview,
   card,
+  poll,
   quote: (w) => withMessage(w, quote),
   edit: (w) => withMessage(w, (client, m) => client.edit(m, { content: w.word() }), isOwnText),
   recall: (w) =>

@@ -31,6 +31,9 @@ async function talk(me, other, target, ids) {
     await send(from, 'RC:TxtMsg', { content: `@${to} see https://maps.example/lake/`, mentionedInfo });
   }
 
+  const poll = await other.sendPoll({ kind: GROUP, target }, { question: 'Which day?', options: ['Friday', 'Sunday'] });
+  await me.vote(poll, [1]);
+
   await publishCard(ids.other, { kind: GROUP, target });
 
   const content = { content: 'Shall we meet at the station at nine?' };

@@ -34,6 +34,8 @@ const SCREENS = {
   permissions: [[PANEL, '.row-group:nth-last-child(2) > .row >> nth=0'], 'dialog select'],
   question: [[PANEL, '.row-danger >> nth=-1'], '.question'],
   link: [[PANEL, '.panel-members + .row-group > .row >> nth=-1'], '.link-dialog .button'],
+  poll: [['#compose-more', '.menu button'], '.poll-fields'],
+  voters: [['.poll-voters'], '.poll-dialog .person'],
   emoji: [['#emoji'], '.emoji-grid button'],
 };
 

@@ -54,7 +54,8 @@ export async function amend(step, node, message, fields, request) {
     applies: truth(text.role === 'edit' && message.body.isAnswer),
     steps: [],
   };
-  const rules = () => [ofAnswer, ...(fields.device ? clientRules() : [])];
+  const ofPoll = { reason: 'edits a poll', applies: truth(text.role === 'edit' && message.isPoll), steps: [] };
+  const rules = () => [ofAnswer, ofPoll, ...(fields.device ? clientRules() : [])];
   const audience = () => audienceOfBoth(message.body.audience, model.audience(message.conversation));
   const description = `${fields.device ?? node} adds the ${text.role} ${text.phrase} to ${message.body.marker}`;
   if (text.role === 'edit') {

@@ -93,6 +93,11 @@ async function checkMessages({ run, event }) {
     ['Five?'],
   );
 
+  const poll = { question: 'When?', options: ['Four', 'Five'] };
+  const started = await run('messages.send', { fields: { ...place, from: 0, poll } });
+  const { options, ended } = await run('polls.get', { fields: { ...place, id: started.id } });
+  assert.deepEqual([options[1], ended], [{ text: 'Five', count: 0, voters: [] }, false]);
+
   const own = await run('messages.send', { fields: { to: 0, from: 1, type: 'shop:ping', content: {} } });
   assert.deepEqual([own.to, own.type], ['0', 'shop:ping']);
 }
