@@ -116,7 +116,6 @@ export class RepliesPanel {
     const isDirected = Boolean(reply.options?.to);
     this.#view.draw({
       about: root ? markedPreview(ui, root, store.people) : '',
-      startsWithRoot: root !== undefined && this.#replies.thread.items[0] === root,
       label: reply.title,
       isDirected,
       mayReply: ui.has('reply') && !(isDirected && store.rights.forbids('directed')),

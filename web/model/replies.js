@@ -34,7 +34,7 @@ export const isMessageId = (id) => typeof id === 'string' && /^[0-7][0-9A-HJKMNP
 export function rootOf({ content }) {
   const original = content?.referMsgUid;
   if (!original || typeof original !== 'string') return '';
-  return isMessageId(content[ROOT]) ? content[ROOT] : original;
+  return (typeof content[ROOT] === 'string' && content[ROOT]) || original;
 }
 
 /** The whole text of a message; undefined if it is of another class. @param {Message} m */

@@ -50,6 +50,8 @@ export class ReplyThread {
   #from = END;
   /** The changes since the running request began, which its answer may lack. @type {Change[] | null} */
   #missed = null;
+  /** The replies that the node has listed. An imported one names its root by another id. @type {Set<string>} */
+  #listed = new Set();
   #wasLoaded = false;
   #needs;
 
@@ -123,7 +125,8 @@ export class ReplyThread {
     const { thread, root } = this;
     const conversation = this.#conversation;
     /** @param {Item} item */
-    const belongs = (item) => item.id === root || rootOf(item) === root;
+    const belongs = (item) =>
+      item.id === root || rootOf(item) === root || (this.#listed.has(item.id) && !item.recalled);
     const shared = conversation?.items.filter(belongs) ?? [];
     const ids = new Set(shared.map(({ id }) => id));
     const others = this.#stored.filter((item) => belongs(item) && !ids.has(item.id) && !covers(conversation, item.id));
@@ -138,6 +141,7 @@ export class ReplyThread {
     const showsAll = !thread.more || (thread.loading === 'failed' && this.#from === END);
     thread.items = all.filter(({ id }) => showsAll || !id || id >= this.#from);
     sortThread(thread);
+    thread.divider = (thread.items[0]?.id === root && thread.items[1]?.id) || '';
 
     // The store forgets a thread when messages are missing or outdated.
     const isForgotten = this.#wasLoaded && conversation?.loaded === false;
@@ -162,6 +166,7 @@ export class ReplyThread {
     this.#missed = null;
     this.thread.loading = page ? '' : 'failed';
     if (page) {
+      for (const { id } of page.messages) this.#listed.add(id);
       const changes = [adding(page.root ? [page.root, ...page.messages] : page.messages), ...missed];
       this.#stored = changes.reduce((items, change) => change(items), before ? this.#stored : []);
       this.#from = page.more ? page.messages[0].id : '';

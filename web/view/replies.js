@@ -15,7 +15,6 @@ import { adoptSheet } from './sheets.js';
 /**
  * @typedef {object} Values
  * @property {string} about the root in one line
- * @property {boolean} startsWithRoot
  * @property {string} label of the text field
  * @property {boolean} isDirected only some members get a reply to the root
  * @property {boolean} mayReply
@@ -88,10 +87,9 @@ export function repliesView(chatUi, signal, close) {
   for (const name of ['dragenter', 'dragleave', 'dragover', 'drop'])
     element.addEventListener(name, (e) => e.stopPropagation());
 
-  const draw = drawer(ui, (/** @type {Values} */ { about, startsWithRoot, label, isDirected, mayReply }) => {
+  const draw = drawer(ui, (/** @type {Values} */ { about, label, isDirected, mayReply }) => {
     setText(ui.byId('about', HTMLElement), about);
     setText(Object.assign(ui.byId('audience', HTMLElement), { hidden: !isDirected }), label);
-    element.classList.toggle('with-root', startsWithRoot);
     element.classList.toggle('without-field', !mayReply);
   });
 

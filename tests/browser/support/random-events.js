@@ -207,6 +207,12 @@ export const EVENTS = {
   translation: (w) => w.visitor.run(derive, [w.pick([0, 1]), w.pick([w.word(), w.word(), '', null])]),
   select,
   'end of a selection': (w) => click(w, '.selection-bar:not([hidden]) button'),
+  async replies(w) {
+    const { kind, target } = w.open;
+    await quote(w.me, await w.me.send({ kind, target, type: 'RC:TxtMsg', content: { content: w.word() } }));
+    await click(w, '#rows .reply-count button');
+  },
+  'end of the replies': (w) => click(w, '#replies-close'),
   async details(w) {
     await click(w, '.dialog-head button');
     await click(w, '.peer-info');

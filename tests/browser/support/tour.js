@@ -27,6 +27,7 @@ const SCREENS = {
   messages: [['#pill'], '#pill[hidden] >> xpath=..'],
   'message menu': [['.theirs .message-more >> nth=-1'], '.menu-emoji'],
   selection: [['.theirs .message-more >> nth=-1', entry('check')], '.message-check'],
+  replies: [['.reply-count button'], '.replies .divider'],
   options: [['#options'], '.menu'],
   search: [['#options', entry('search')], '.filters'],
   gallery: [['#options', entry('image')], '.gallery button'],
@@ -47,7 +48,7 @@ const SCREENS = {
  */
 export async function* tour(person, names = Object.keys(SCREENS)) {
   const { page } = person;
-  const layers = page.locator('dialog, .menu, .emoji:visible, .selection-bar:visible');
+  const layers = page.locator('dialog, .menu, .emoji:visible, .selection-bar:visible, .replies');
 
   for (const name of names) {
     const [clicks, shown] = SCREENS[name];

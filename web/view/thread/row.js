@@ -29,7 +29,7 @@ export function rowValues(row, scene) {
       return { frame: { as: 'day', text: dayLabel(row.time, Date.now(), texts.locale, words) } };
     }
     case 'divider':
-      return { frame: { as: 'divider', text: t('thread.new') } };
+      return { frame: { as: 'divider', text: t(scene.actions.root ? 'replies.title' : 'thread.new') } };
     case 'line':
       return { frame: lineValues(row, scene) };
     case 'bubble':
