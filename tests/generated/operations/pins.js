@@ -1,7 +1,7 @@
 /** Pins in conversations other than hosted groups, whose operation is in hosted-settings.js. */
 
 import { callPlain } from '../clients/http.js';
-import { MAYBE, YES, truth } from '../model/logic.js';
+import { YES, truth } from '../model/logic.js';
 import { KIND } from '../model/model.js';
 import { doubt, writingRules } from '../model/rules.js';
 import { isCertainlyVisible } from '../model/visibility.js';
@@ -21,8 +21,7 @@ async function pin(step, caller) {
   const { conversation, id } = message;
   const fact = model.fact('pin', conversation, id);
   const on = random.chance(fact.value === YES ? 0.4 : 0.95);
-  // A node that has not seen the last change can find nothing to do.
-  const changes = () => [[fact, fact.isShared || fact.node === undefined ? truth(on) : MAYBE]];
+  const changes = () => [[fact, truth(on)]];
 
   if (device) {
     const isVisible = isCertainlyVisible(message.body, subject) && (message.isShared || message.node === node);

@@ -146,7 +146,38 @@ function changes(type, where) {
   return rows.map((row) => ({ kind, given: sent, ...row, action: `${row.action} (${type})` }));
 }
 
+const PIN = { id: 'MESSAGE', on: true };
+const IN_PRIVATE = { from: 'bo', to: 'cy', id: 'MESSAGE' };
+const PINS_TOLD = { pins_changed: 'bo cy' };
+
+async function readPins(scene) {
+  const { messages } = await scene.run(frame('cy', 'pinned_messages', { kind: 1, target: 'bo' }));
+  return { pins: messages.length };
+}
+
 export const MESSAGES = [
+  {
+    action: 'pin a message',
+    kind: 1,
+    given: [say('bo', PRIVATE, 'hello')],
+    ways: [frame('bo', 'pin_message', { ...PRIVATE, ...PIN }), plainCall('pins/add', IN_PRIVATE)],
+    read: readPins,
+    effects: { pins: 1, frames: PINS_TOLD },
+  },
+  {
+    action: 'unpin a message',
+    kind: 1,
+    given: [say('bo', PRIVATE, 'hello'), plainCall('pins/add', IN_PRIVATE)],
+    ways: [frame('bo', 'pin_message', { ...PRIVATE, ...PIN, on: false }), plainCall('pins/remove', IN_PRIVATE)],
+    read: readPins,
+    effects: { pins: 0, frames: PINS_TOLD },
+  },
+  {
+    action: 'pin a message without the permission',
+    given: [...create.hosted('bo', 'cy'), say('bo', GROUP, 'hello')],
+    ways: [frame('bo', 'pin_message', { ...GROUP, ...PIN }), frame('bo', 'hosted_pin', { ...GROUP, ...PIN })],
+    effects: REFUSED,
+  },
   ...changes('private', PRIVATE),
   ...changes('group', GROUP),
   {
