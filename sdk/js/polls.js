@@ -10,7 +10,7 @@
 import { sameEmoji } from './amendments.js';
 import { HongyanError } from './errors.js';
 
-/** @typedef {import('./message.js').Message} Message */
+/** @typedef {Pick<import('./message.js').Message, 'type' | 'content' | 'reactions' | 'edited' | 'preview'>} Message */
 
 /**
  * @typedef {object} NewPoll

@@ -98,6 +98,16 @@ class SiteClient extends Client {
     this.#chat.store.outdate('thread', key);
     this.#chat.store.outdate('conversation', key);
   }
+
+  /** @param {{kind: number, target: string}} conversation @param {import('../../sdk/js/host/polls.js').NewPoll} poll */
+  async sendPoll(conversation, poll) {
+    return (await parts.polls()).sendPoll(this, conversation, poll);
+  }
+
+  /** @param {{kind: number, target: string, id: string}} message @param {number[]} indexes */
+  async vote(message, indexes) {
+    return (await parts.polls()).vote(this, message, indexes);
+  }
 }
 
 export class Interface {

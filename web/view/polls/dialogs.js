@@ -7,6 +7,9 @@ import { dialog } from '../dialogs.js';
 import { h, isComposing } from '../dom.js';
 import { section } from '../readers.js';
 
+// The client that the element gives to a site loads its two methods with this part.
+export { sendPoll, vote } from '../../../sdk/js/host/polls.js';
+
 /** @typedef {import('../ui.js').Ui} Ui */
 
 const MINUTE = 60_000;
