@@ -3,7 +3,7 @@
 import { call } from '../clients/http.js';
 import { openRequest } from '../model/contacts.js';
 import { PERMISSIONS, Roles } from '../model/hosted.js';
-import { MAYBE, NO, YES, and, is, not, or, truth } from '../model/logic.js';
+import { MAYBE, NO, YES, and, is, or, truth } from '../model/logic.js';
 import { CONDITIONS, OBEYS } from '../model/visibility.js';
 import { allPages, marksOf } from './clients.js';
 import { listOf, queryAll } from './contacts.js';
