@@ -113,7 +113,7 @@ export function pollContent({ question, options, multiple, ends = null }, now) {
 
   const lines = [
     checkedLine('question', question, POLL_LIMITS.question),
-    ...Array.from(options, (text, i) => `${keycap(i)} ${checkedLine(`options[${i}]`, text, POLL_LIMITS.option)}`),
+    ...[...options].map((text, i) => `${keycap(i)} ${checkedLine(`options[${i}]`, text, POLL_LIMITS.option)}`),
   ];
   return { content: lines.join('\n'), 'hy:poll': { ...(multiple && { multiple: true }), ...(ends && { ends }) } };
 }
