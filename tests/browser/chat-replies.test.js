@@ -9,7 +9,7 @@ import { it } from './support/it.js';
 import { Person, PHONE } from './support/person.js';
 import { groupOf, panelOf } from './support/replies.js';
 
-useChatPage(['--dev-login']);
+useChatPage();
 
 describe('replies in the chat page', () => {
   it('are counted, and read and written beside the conversation', async (t) => {

@@ -160,6 +160,7 @@ export class ReplyThread {
   async #load(before, backTo = END) {
     const missed = (this.#missed = /** @type {Change[]} */ ([]));
     this.thread.loading = 'busy';
+    this.#needs.store.notify('thread');
     const page = await this.#request(before, backTo).catch(() => null);
     if (missed !== this.#missed) return; // a later request has begun
 

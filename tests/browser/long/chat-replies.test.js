@@ -7,13 +7,11 @@ import { until } from '../../support/wait.js';
 import { act, connect, token, useChatPage } from '../support/chat-page.js';
 import { shows } from '../support/contacts.js';
 import { it } from '../support/it.js';
-import { DESK, Person } from '../support/person.js';
+import { Person } from '../support/person.js';
 import { groupOf, panelOf } from '../support/replies.js';
 import { Visitor } from '../support/site.js';
 
-useChatPage(
-  ['bytes', 'sends', 'frames'].flatMap((name) => ['--set', `limits.${name}_per_second=0`]).concat('--dev-login'),
-);
+useChatPage(['bytes', 'sends', 'frames'].flatMap((name) => ['--set', `limits.${name}_per_second=0`]));
 
 const PHOTO = {
   name: 'lake.png',
@@ -63,8 +61,8 @@ describe('replies', () => {
     const { say, reply, target } = await groupOf(t, 'eva');
     const question = await say('Where shall we go?');
     await reply(question, 'To the lake');
-    const body = `<hongyan-chat token="${await token('eva')}" group="${target}" style="height: 600px"></hongyan-chat>`;
-    const eva = await Visitor.of(t, body, { device: { ...DESK, colorScheme: 'dark' } });
+    const body = `<hongyan-chat token="${await token('eva')}" group="${target}" theme="dark" style="height: 600px"></hongyan-chat>`;
+    const eva = await Visitor.of(t, body);
     const { page } = eva;
     await page.getByRole('button', { name: '1 reply' }).click();
 
@@ -78,10 +76,11 @@ describe('replies', () => {
     await panel.say('Very good');
     await shows(panel.texts, ['Where shall we go?', 'To the lake', 'Very good']);
 
+    await eva.inspect('replies-element');
+
     await page.locator('#replies-file').setInputFiles([PHOTO, PHOTO]);
     await page.getByRole('dialog').getByRole('button', { name: 'Send' }).click();
     await page.getByRole('button', { name: '4 replies' }).waitFor();
-    await eva.inspect('replies-element');
     await panel.element.locator('.photo').first().click();
     await page.locator('.viewer').waitFor();
     await page.keyboard.press('Escape');
@@ -95,5 +94,33 @@ describe('replies', () => {
     await page.locator('#log').waitFor();
     assert.equal(await page.locator('.replies, .reply-count').count(), 0);
     await eva.leave();
+  });
+
+  it('show a refusal in a chatroom, and wait for its slow mode', async (t) => {
+    const bo = await connect(t, 'live-bo', 'Bo');
+    await bo.joinRoom('live');
+    const place = { kind: 4, target: 'live' };
+    const question = await bo.send({ ...place, type: 'RC:TxtMsg', content: { content: 'Who will win?' } });
+    const quote = { referMsg: question.content, referMsgUid: question.id, referMsgUserId: bo.user };
+    await bo.send({ ...place, type: 'RC:ReferenceMsg', content: { content: 'Red', ...quote } });
+    Person.server.command('app', 'set', Person.server.key, 'masks=link:refuse');
+
+    const body = `<hongyan-chat token="${await token('ivo')}" room="live" layout="compact" style="height: 400px"></hongyan-chat>`;
+    const ivo = await Visitor.of(t, body);
+    const { page } = ivo;
+    await page.getByRole('button', { name: '1 reply' }).click();
+    const panel = panelOf(page);
+    await panel.say('See example.com');
+    await panel.message('See example.com').getByText('Links are not allowed here.').waitFor();
+
+    await Person.server.api('chatroom/settings/set', { chatroomId: 'live', slowMode: '900' });
+    await panel.element.getByText('Slow mode: one message every 15 min').waitFor();
+    await panel.say('Blue');
+    await panel.element.getByText(/you can write again in/).waitFor();
+    await panel.say('Or green');
+    assert.equal(await panel.input.inputValue(), 'Or green');
+    await page.getByRole('button', { name: '2 replies' }).waitFor();
+    await ivo.inspect('replies-room');
+    await ivo.leave();
   });
 });
