@@ -208,7 +208,7 @@ export class Store extends EventTarget {
     const c = this.conversations.get(key);
     if (!c) return;
     Object.assign(c, READ);
-    this.#changed('list', key);
+    this.#bothChanged(key);
   }
 
   /** @param {string} key */
