@@ -44,13 +44,13 @@ describe('polls on the chat page', () => {
     const poll = await until(async () => (await bo.history(3, 'team')).messages.find(({ from }) => from === 'ann'));
     const voters = async () =>
       (await plain('polls/get', { conversation: 'team', id: poll.id })).options.map((one) => one.voters.join());
-    await option('Pizza, 0 votes').and(page.locator('[aria-disabled=false]')).press('Enter');
+    await option('Pizza 0 votes').and(page.locator('[aria-disabled=false]')).press('Enter');
     await bo.vote(poll, [0]);
-    await option('Pizza, 2 votes', true).and(page.locator(':focus')).waitFor();
+    await option('Pizza 2 votes', true).and(page.locator(':focus')).waitFor();
 
     // The second click comes before the node has confirmed the first.
     await page.locator('.poll-option').evaluateAll((options) => options.slice(1).forEach((one) => one.click()));
-    await option('Salad, 1 vote', true).waitFor();
+    await option('Salad 1 vote', true).waitFor();
     assert.deepEqual(await voters(), ['bo', '', 'ann']);
 
     await bo.react(poll, '👍');
@@ -72,16 +72,16 @@ describe('polls on the chat page', () => {
     ]);
     await inspect(ann, 'polls-voters');
     await page.keyboard.press('Escape');
-    await option('Salad, 1 vote').click();
-    await option('Salad, 0 votes', false).waitFor();
+    await option('Salad 1 vote').click();
+    await option('Salad 0 votes', false).waitFor();
 
     const content = { content: 'Drinks?\n1️⃣ Tea\n2️⃣ Water', 'hy:poll': { multiple: true, ends: 1 } };
     await bo.send({ ...TEAM, type: 'RC:TxtMsg', content });
     await page.getByText('Multiple answers · Ended').waitFor();
-    assert.equal(await option('Tea, 0 votes').isDisabled(), true);
+    assert.equal(await option('Tea 0 votes').isDisabled(), true);
 
-    assert.equal(await option('Pizza, 1 vote').isDisabled(), false);
+    assert.equal(await option('Pizza 1 vote').isDisabled(), false);
     await plain('conversations/update', { id: 'team', members: { ann: 'read' } });
-    await option('Pizza, 1 vote').and(page.locator('[aria-disabled=true]')).waitFor();
+    await option('Pizza 1 vote').and(page.locator('[aria-disabled=true]')).waitFor();
   });
 });

@@ -21,7 +21,8 @@ const TICK = ['m6 12.5 4 4 8-9'];
 
 /** @param {import('../ui.js').Ui} ui @param {string} text @param {() => void} onclick */
 function optionView({ t }, text, onclick) {
-  const count = h('span', { class: 'poll-count' });
+  const count = h('span', { class: 'poll-count', 'aria-hidden': 'true' });
+  const spokenCount = h('span', { class: 'sr-only' });
   const bar = h('span', { class: 'poll-bar' });
   const button = h(
     'button',
@@ -29,15 +30,16 @@ function optionView({ t }, text, onclick) {
     h('span', { class: 'poll-mark' }, icon(TICK)),
     h('span', { class: 'poll-text' }, h('bdi', { dir: directionOf(text) }, text)),
     count,
+    spokenCount,
     bar,
   );
 
   /** @param {Votes} votes @param {number} index */
   function update({ counts, total, own, canVote }, index) {
-    button.ariaLabel = `${text}, ${t('poll.votes', { n: counts[index] })}`;
     button.ariaPressed = String(own.includes(index));
     button.ariaDisabled = String(!canVote);
     setText(count, t.number(counts[index]));
+    setText(spokenCount, t('poll.votes', { n: counts[index] }));
     bar.style.setProperty('--hy-share', `${total && Math.round((100 * counts[index]) / total)}%`);
   }
 
