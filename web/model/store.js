@@ -138,7 +138,7 @@ export class Store extends EventTarget {
     if (!c) return;
     this.#untouch(c);
     Object.assign(c, READ, { isUnlisted: true });
-    this.#changed('list', key);
+    this.#bothChanged(key);
   }
 
   /** Empties the conversations of a snapshot that the server has not listed. */

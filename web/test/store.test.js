@@ -231,6 +231,17 @@ test('changes are told with their part and key', () => {
   assert.deepEqual(seen, [`list ${BO}`, `thread ${BO}`, 'people ']);
 });
 
+test('a thread is drawn again when its unread messages end, because it shows their number', () => {
+  for (const end of ['markRead', 'unlist']) {
+    const s = store();
+    s.conversation(1, 'bo').unread = 9;
+    const seen = [];
+    s.addEventListener('change', (e) => seen.push(`${e.detail.part} ${e.detail.key}`));
+    s[end](BO);
+    assert.deepEqual(seen, [`list ${BO}`, `thread ${BO}`], end);
+  }
+});
+
 test('a group with a remark is also found by its name', () => {
   const { people } = store();
   people.setGroup('3:g', { name: 'Tennis club', remark: 'Tuesdays' });
