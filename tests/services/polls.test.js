@@ -55,7 +55,7 @@ withTeam('users vote, change and withdraw, and all nodes and devices count alike
   await ann.vote(poll, [1]);
   await bo.react(poll, '3️⃣');
   await bo.react(poll, '2\u20e3');
-  await assert.rejects(mum.vote(poll, [0]), { code: 'muted' });
+  await assert.rejects(mum.vote(poll, [0]), { code: 'not_allowed', message: /role read/ });
   await assert.rejects(ann.vote(poll, [0, 1]), /one choice/);
   await assert.rejects(ann.vote(poll, [3]), /from 0 to 2/);
   await site.settled();
