@@ -39,7 +39,7 @@ describe("the site's services", () => {
     await act(ann.message('Guten Tag'), 'Translate');
     await translation.getByText('One moment…').waitFor();
     assert.deepEqual(await page.evaluate('asked.map((one) => [one.text, one.language, one.message.id])'), [
-      ['Guten Tag', 'en', sent.id],
+      ['Guten Tag', 'en-GB', sent.id],
     ]);
     await page.evaluate('asked[0].resolve(new Response("", { status: 503 }))');
     await translation.getByRole('button', { name: 'Try again' }).click();
@@ -69,8 +69,11 @@ describe("the site's services", () => {
     assert.ok(await page.locator('#compose-more').isHidden());
     await cy.run((chat) => {
       const sticker = { type: 'app:Sticker', content: { name: 'goose' } };
-      const render = ({ content }) => Object.assign(document.createElement('b'), { textContent: content.name });
-      window.removed = [];
+      const render = ({ id, content }) => {
+        window.drawn.push(id);
+        return Object.assign(document.createElement('b'), { textContent: content.name });
+      };
+      Object.assign(window, { drawn: [], removed: [] });
       chat.renderers = {
         'app:Sticker': { render, removed: (node, { id }) => window.removed.push([node.isConnected, id]) },
       };
@@ -88,11 +91,11 @@ describe("the site's services", () => {
     await until(() => bo.texts().includes('Well, thank you'), 'the text arrives');
 
     await choose(cy, 'Sticker');
-    await holds(page, 'window.sent && removed.length === 1'); // the stored message has replaced the one on its way
+    await holds(page, 'window.sent && drawn.at(-1) === sent.id');
     await page.getByText('goose').waitFor();
     await cy.run(async (chat) => (await chat.getClient()).recall(window.sent));
-    await holds(page, 'removed.length === 2');
-    assert.deepEqual(await page.evaluate('removed[1]'), [false, await page.evaluate('sent.id')]);
+    await holds(page, 'removed.length === drawn.length');
+    assert.deepEqual(await page.evaluate('removed.at(-1)'), [false, await page.evaluate('sent.id')]);
     await cy.leave();
   });
 
@@ -112,7 +115,7 @@ describe("the site's services", () => {
     await app.set({ token: await token('di'), with: 'bo', functions: ['getTranslation', 'getTranscript'], actions });
 
     await act(app.message('Guten Tag'), 'Translate');
-    await page.getByRole('group', { name: 'Translation' }).getByText('en: Guten Tag').waitFor();
+    await page.getByRole('group', { name: 'Translation' }).getByText('en-GB: Guten Tag').waitFor();
     await act(page.locator('.message:has(.voice)'), 'Convert to text');
     await page
       .getByRole('group', { name: 'Transcript' })
