@@ -43,13 +43,11 @@ function boundControl(field, draft) {
 
   // Only fields for free text have a selection.
   const text = 'selectionStart' in control && control.selectionStart !== null ? control : null;
-  if (text && typeof start === 'number')
-    text.addEventListener('focus', () => text.setSelectionRange(start, end ?? start), { once: true });
+  if (typeof start === 'number') text?.setSelectionRange(start, end ?? start);
 
   const keep = () =>
     draft.set(field.id, { value: control.value, start: text?.selectionStart, end: text?.selectionEnd });
-  control.addEventListener('input', keep);
-  control.addEventListener('selectionchange', () => control.matches(':focus') && keep());
+  for (const type of ['input', 'keyup', 'pointerup']) control.addEventListener(type, keep);
   return control;
 }
 
