@@ -23,7 +23,7 @@ import { endsSoon, pauseAfter, requestLane } from './waiting.js';
 const MAX_REQUESTS_IN_FLIGHT = 8;
 
 /** Reads of which a page makes many at once for one conversation. Their order does not matter. */
-const UNORDERED = new Set(['history', 'imported', 'readers', 'replies', 'search']);
+const UNORDERED = new Set(['history', 'imported', 'link_preview', 'readers', 'replies', 'search']);
 
 /**
  * @typedef {object} Request

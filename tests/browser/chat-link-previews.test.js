@@ -115,10 +115,11 @@ describe('previews of links in the chat page', () => {
       });
 
     const disguised = 'https://bank.test@birds.test:8443/login';
+    await send(`انظر ${disguised}`, disguised);
     await send(`Longer ${SITE}/geese/and/more`, `${SITE}/geese`);
     await send(`Code \`${SITE}/geese\``, `${SITE}/geese`);
-    await send(`انظر ${disguised}`, disguised);
     await di.open('Cy');
+    await di.message('Code').waitFor();
 
     const shown = di.message('انظر').locator('.link-preview');
     assert.equal(await shown.locator('.link-preview-host').textContent(), 'birds.test:8443');

@@ -78,7 +78,7 @@ site.test(
     assert.deepEqual(await newest(bo), withPreview(LINK, { title: '*** geese', text: 'Call •••' }));
     await ann.ok({ t: 'edit', ...BO, id, content: withPreview(LINK, { text: 'darn' }) });
     assert.deepEqual(await newest(bo), withPreview(LINK, { text: '***' }));
-    assert.equal(await ann.outcome(sending(withPreview(LINK, { title: 'casino' }))), 'sensitive');
+    assert.equal(await ann.outcome(sending(withPreview(LINK, { title: 'casino' }))), 'sensitive_word');
 
     const [cy] = await withoutLinks.users('ann', 'bo');
     const { content, masked } = await cy.ok(sending(withPreview(LINK)));
