@@ -11,8 +11,9 @@ use super::{
 use crate::context::Context;
 use hongyan_api_framework::{call::Outcome, error::ApiError, sending::message_parameters::StoredUid};
 use hongyan_core::{
+    interactive::{Fields, card},
     log::{Amend, Item},
-    model::{Conversation, Message, UserKey},
+    model::{Conversation, Message, Origin, UserKey},
     replica::Request,
 };
 use std::sync::Arc;
@@ -53,9 +54,18 @@ impl Change {
 
         let message = self.message()?;
         let id = self.item.concerned().message;
-        let change = Amend::Edit(content::checked(field, json, context.options.max_content)?);
+        let content = content::checked(field, json, context.options.max_content)?;
         let conversation = Conversation { kind: message.kind, target: message.to.clone() };
-        context.call(message.from.clone(), Request::Amend { conversation, id, change }).await?;
+
+        // Only an edit that locks keeps the origin, without which clients draw no card.
+        let has_card = message.origin() == Some(Origin::Server)
+            && Fields::of(&content).is_some_and(|fields| fields.has(card::FIELD));
+        let request = if has_card {
+            Request::Lock { conversation, id, content }
+        } else {
+            Request::Amend { conversation, id, change: Amend::Edit(content) }
+        };
+        context.call(message.from.clone(), request).await?;
 
         let item = self.place.stored(context, id).await?.ok_or_else(place::no_message)?;
         shown::one(context, item).await
