@@ -136,6 +136,7 @@ for (const [name, device] of Object.entries({
     await person.item('Trattoria').getByText('Anything else?', { exact: true }).waitFor();
     await person.open('Trattoria');
     await person.page.getByRole('button', { name: 'The menu' }).waitFor();
+    await person.page.locator('.answer-closed', { hasText: 'Booked for 12:30' }).waitFor();
     await inspect(person, `cards-${name}`);
     await person.leave();
   });
