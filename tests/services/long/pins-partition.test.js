@@ -11,7 +11,7 @@ import { say, to } from '../support/wire.js';
 
 test('concurrent changes of different pins all hold', async (t) => {
   const regions = new Regions(binary);
-  t.after(() => regions.remove());
+  t.after(() => regions.stop());
   await regions.start();
   const nodes = [...regions.nodes.values()];
   await levelReached(...nodes);
