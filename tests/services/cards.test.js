@@ -76,7 +76,7 @@ site.test('an answer has to fit a card of the back end that its user sees', HOOK
 
   for (const [user, frame, code] of [
     [bo, answer(IN_LESSON, card, YES), 'not_allowed'],
-    [reader, answer(IN_LESSON, card, YES), 'muted'],
+    [reader, answer(IN_LESSON, card, YES), 'not_allowed'],
     [ann, answer(IN_LESSON, card, { button: 'no' }), 'bad_frame'],
     [ann, answer(IN_LESSON, card, { values: {} }), 'bad_frame'],
     [ann, answer(IN_LESSON, card, {}), 'bad_frame'],
@@ -186,7 +186,7 @@ site.test('an edit changes the text or the card, and a key covers the card', {},
   const repeated = await sendCard(app, TO_ANN, OFFER, { key: 'offer', markdown: true });
   assert.deepEqual(repeated.content['hy:card'], { ...OFFER, closed: true, text: '**Five?**' });
   const reopened = await edit({ card: FORM });
-  assert.deepEqual([reopened.card, reopened.text, reopened.edited], [FORM, 'Five?\n\nName: …\nPhone: …', false]);
+  assert.deepEqual([reopened.card, reopened.text, reopened.edited], [FORM, 'Five?\nName: …\nPhone: …', false]);
 
   await assert.rejects(sendCard(app, TO_ANN, FORM, { key: 'offer', markdown: true }), { status: 409 });
   await assert.rejects(edit({}), { status: 400, message: /text or card/ });
