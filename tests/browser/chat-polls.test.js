@@ -21,7 +21,11 @@ describe('polls on the chat page', () => {
   it('are started and answered with the keyboard, and show votes, voters and their end', async (t) => {
     const ann = await Person.login('Ann', DESK);
     const bo = await connect(t, 'bo');
-    await plain('conversations/put', { id: 'team', title: 'Team', members: { ann: 'write', bo: 'write', cy: 'read' } });
+    await plain('conversations/put', {
+      id: 'team',
+      title: 'Team',
+      members: { ann: 'write', bo: 'write', cy: 'write' },
+    });
     await bo.send({ ...TEAM, type: 'RC:TxtMsg', content: { content: 'Hungry!' } });
     await ann.open('Team');
     const { page } = ann;
