@@ -15,6 +15,12 @@ use std::{collections::VecDeque, sync::Arc};
 /// A third of the messages are replies to one of this many messages, those that were acknowledged first.
 pub const ROOTS: usize = 3;
 
+/// The content of a reply. Its original is unknown, so reads do not remove its quote: after a recall, they
+/// would do so only at the nodes where the original has not expired.
+pub fn reply_to(root: MessageId) -> Content {
+    Content::trusted(format!(r#"{{"referMsgUid":"unknown","hy:root":"{root}"}}"#).into())
+}
+
 /// Every tenth message to a group is directed at one or two of its members.
 fn only(conversation: &Conversation, cid: MessageId) -> Arc<[Arc<str>]> {
     match cid.0 % 20 {
@@ -131,7 +137,7 @@ impl World {
                     content: if has_mention {
                         amendments::mentioning("bo", 0)
                     } else if let Some(root) = root {
-                        Content::trusted(format!(r#"{{"referMsgUid":"{root}"}}"#).into())
+                        reply_to(*root)
                     } else {
                         Content::trusted(format!(r#"{{"content":"{}"}}"#, unsent.cid).into())
                     },

@@ -7,7 +7,7 @@ use super::{
     amendments, deliveries,
     model::{Log, Messages},
     node::Node,
-    users::ROOTS,
+    users::{ROOTS, reply_to},
     world::{Failure, World, messages},
 };
 use crate::{
@@ -223,8 +223,8 @@ impl Check<'_> {
         let counts = reply_counts(view, id, reader, roots.iter().copied()).unwrap();
 
         for root in roots {
-            let content = format!(r#"{{"referMsgUid":"{root}"}}"#);
-            let names_root = |item: &&Arc<Item>| item.content().is_some_and(|own| own.json() == &content);
+            let content = reply_to(*root);
+            let names_root = |item: &&Arc<Item>| item.content() == Some(&content);
             let replies = expected.values().filter(|copies| copies.iter().any(names_root));
             let replies: Vec<_> = replies.filter_map(|copies| first_complete(copies)).collect();
 
