@@ -39,7 +39,7 @@ describe('polls on the chat page', () => {
       await page.keyboard.insertText(line);
       await page.keyboard.press('Enter');
     }
-    await page.getByLabel('End', { exact: true }).selectOption({ label: 'in 1 hour' });
+    await page.getByRole('combobox', { name: 'End' }).selectOption({ label: 'in 1 hour' });
     await inspect(ann, 'polls-dialog');
     await page.getByRole('dialog').getByRole('button', { name: 'Send' }).press('Enter');
     await page.locator('#list').getByText('[Poll] Lunch?').waitFor();

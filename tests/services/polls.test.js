@@ -134,7 +134,7 @@ withTeam('words and masks cover the question and the options, and keep the form'
   await app.call('sensitiveword/add', { word: 'casino' });
   const ann = await connect(app, 'ann');
 
-  const numbers = { question: 'Call at 0', options: ['17', '39', '20', '12'] };
+  const numbers = { question: 'How many shall we call?', options: ['100', '200', '300', '400'] };
   const unchanged = await ann.sendPoll(TEAM, numbers);
   assert.deepEqual(unchanged.content, content(numbers.question, numbers.options));
 
