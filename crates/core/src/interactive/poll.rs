@@ -164,9 +164,7 @@ impl Poll {
     /// The index of the option for which a reaction is a vote.
     #[must_use]
     pub fn option_of(&self, reaction: &str) -> Option<usize> {
-        let reaction = reaction.replace(SELECTOR, "");
-        let mut keycaps = KEYCAPS.iter().take(self.wording.options.len());
-        keycaps.position(|keycap| keycap.replace(SELECTOR, "") == reaction)
+        keycap_index(reaction).filter(|index| *index < self.wording.options.len())
     }
 
     /// The voters of each option, in the order of their votes. Two devices can vote at once, so a user can have
@@ -188,6 +186,15 @@ impl Poll {
         }
         voters
     }
+}
+
+/// The index of the option that has this reaction as its keycap, in a poll with enough options.
+#[must_use]
+pub fn keycap_index(reaction: &str) -> Option<usize> {
+    let is_significant = |character: &char| *character != SELECTOR;
+    KEYCAPS
+        .iter()
+        .position(|keycap| keycap.chars().filter(is_significant).eq(reaction.chars().filter(is_significant)))
 }
 
 /// The time that `ends` names in milliseconds. Any other value means that the poll does not end.

@@ -11,8 +11,11 @@ use super::{
     Item,
     reactions::{self, Reactions},
 };
-use crate::model::{
-    Content, Conversation, ConversationId, Kind, Message, MessageId, Origin, Timestamp, UserId, UserKey,
+use crate::{
+    interactive::card::Card,
+    model::{
+        Content, Conversation, ConversationId, Kind, Message, MessageId, Origin, Timestamp, UserId, UserKey,
+    },
 };
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, sync::Arc};
@@ -181,11 +184,11 @@ impl Amended {
     }
 
     /// Whether clients can neither change nor recall `message`, to which these amendments belong: the back
-    /// end has locked it, or it is a notice of the server.
+    /// end has locked it, or it is a notice or a card of the server.
     #[must_use]
     pub fn protects(&self, message: &Message) -> bool {
         let is_server_notice = message.is_notice() && message.origin() == Some(Origin::Server);
-        message.marks.locked || self.locked || is_server_notice
+        message.marks.locked || self.locked || is_server_notice || Card::of(message).is_some()
     }
 
     /// Whether moderators cannot delete `message`. The lock of a call's record is only against its two users.

@@ -204,6 +204,9 @@ impl Draft {
             if !original.only.is_empty() {
                 return Err(ApiError::not_allowed("replyTo is a message that only some members see."));
             }
+            if place.hides_from_member(context, from, original.at).await? {
+                return Err(ApiError::not_allowed("replyTo is a message that from does not see."));
+            }
             standard = standard.quoting(item.concerned().message, original);
         }
 

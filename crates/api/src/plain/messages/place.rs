@@ -86,6 +86,20 @@ impl Place {
         read(Reader::with_id(&nobody, UserId::of(&nobody), access.as_ref()))
     }
 
+    /// Whether `user` is a member of this conversation, and does not see its messages of the time `at`.
+    pub async fn hides_from_member(
+        &self,
+        context: &Context,
+        user: &UserKey,
+        at: Timestamp,
+    ) -> Result<bool, StoreError> {
+        let Some(group) = self.group().filter(|group| group.kind == Kind::Group) else { return Ok(false) };
+        let user = user.clone();
+        let now = context.hub.now();
+        let access = context.hub.read(move |view| read::readable(view, &group, user.id(), now)).await?;
+        Ok(access.is_some_and(|access| access.left().is_none() && !access.includes(at)))
+    }
+
     /// A message with its amendments, if this node has it. It can be deleted.
     pub fn read(&self, view: View<'_>, id: MessageId) -> Result<Option<Arc<Item>>, StoreError> {
         let is_of_this_place = |item: &Item| item.is_imported() || item.at() >= self.since;

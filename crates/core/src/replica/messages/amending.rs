@@ -19,7 +19,7 @@
 use super::sending::check_age;
 use crate::{
     access::{Access, MAX_ID_AHEAD},
-    interactive::{answer, poll::Poll},
+    interactive::{answer, poll::Poll, preview},
     log::{Amend, Amended, Amendment, Body, GroupKey, Item, Keys},
     model::{Conversation, Flags, Kind, Message, MessageId, Origin, Timestamp, UserId, UserKey},
     read::{
@@ -339,6 +339,12 @@ impl Target {
             if let Some(spelling) = spelling {
                 *emoji = spelling;
             }
+        }
+
+        if let Amend::Edit(content) = &mut change
+            && let Some(without_preview) = preview::without_stray(content)
+        {
+            *content = without_preview;
         }
 
         // An edit of a locked message keeps the lock.

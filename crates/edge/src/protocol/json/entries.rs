@@ -4,6 +4,7 @@
 
 use super::{amendments, object::Object};
 use hongyan_core::{
+    interactive::card::Card,
     log::{Body, Item, ReadMark, Recall, RecallMarks},
     model::{Conversation, Flags, Kind, Message, MessageId, Origin, Push, PushOptions, UserKey},
     read::{Entry, Gap},
@@ -24,7 +25,7 @@ pub(super) fn stored<'a>(out: &'a mut Vec<u8>, item: &Item, viewer: &UserKey) ->
     let mut object = message(out, sent, item.concerned().message, viewer);
     amendments::fields(&mut object, item.amended());
     origin(&mut object, item.origin());
-    object.flag("locked", item.is_locked()).flag("streamed", sent.is_streamed());
+    object.flag("locked", item.is_locked() || Card::of(sent).is_some()).flag("streamed", sent.is_streamed());
 
     let recall = RecallMarks::from(sent.marks.recall);
     object.flag("admin", recall.admin).flag("delete", recall.delete);

@@ -17,6 +17,7 @@ use crate::{
 };
 use hongyan_core::{
     amendments::is_emoji,
+    interactive::poll,
     log::{Amend, RecallMarks},
     model::{Conversation, MessageId},
     replica::{Refused, Request},
@@ -143,6 +144,8 @@ fn price_of_message(message: &NewMessage) -> Price {
 
 fn of_amendment(change: &mut Amend) -> Vec<Text<'_>> {
     match change {
+        // A keycap can be a vote, which is no text of the user.
+        Amend::Reaction(emoji, _) if poll::keycap_index(emoji).is_some() => Vec::new(),
         Amend::Reaction(emoji, true) => vec![Text::Plain("hongyan:reaction", emoji)],
         Amend::Reaction(emoji, false) => vec![Text::Key(emoji)],
         Amend::Expansion(keys) => {
