@@ -229,3 +229,21 @@ site.test('a stream of the back end ends with a card', {}, async (app) => {
   assert.deepEqual(content['hy:card'], { ...OFFER, text: 'Four?' });
   await ann.ok(answer(TOM, { id: messageUID }, YES));
 });
+
+site.test('a card is locked against its sender and moderators, before and after a change', {}, async (app) => {
+  const [tom, ann, , mod] = await createLesson(app, { mod: 'moderate' });
+  const cards = [await sendCard(app, LESSON, OFFER), await sendCard(app, LESSON, OFFER)];
+  await plain(app, 'cards/close', { ...LESSON, id: cards[1].id });
+
+  const seen = await tom.messages(IN_LESSON);
+  for (const { id } of cards) {
+    const { cid, locked } = seen.find((message) => message.id === id);
+    assert.equal(locked, true);
+    assert.match((await tom.ask({ t: 'recall', ...IN_LESSON, cid })).msg, /locked/);
+    assert.match((await mod.ask({ t: 'delete', ...IN_LESSON, id })).msg, /locked/);
+    await ann.ok({ t: 'react', ...IN_LESSON, id, emoji: '👍', on: true });
+    await plain(app, 'messages/delete', { ...LESSON, id });
+  }
+  const deleted = (await list(app, LESSON)).map((message) => message.deleted);
+  assert.deepEqual(deleted, [true, true]);
+});

@@ -4,6 +4,7 @@
  */
 
 import assert from 'node:assert/strict';
+import { callPlain } from '../support/server-api.js';
 import { Site, group, room, vendorText } from './support/apps.js';
 import { say, to } from './support/wire.js';
 
@@ -11,6 +12,9 @@ const ON = { link_previews: true };
 const LINK = 'https://birds.invalid/geese';
 const PREVIEW = { url: LINK, title: 'Wild geese', text: 'Their routes' };
 const [ANN, BO] = [to('ann'), to('bo')];
+
+/** The header of a JPEG of 16,000 by 16,000 pixels. */
+const HUGE = Buffer.from('ffd8ffc00011083e803e80', 'hex').toString('base64');
 
 const site = new Site();
 
@@ -40,6 +44,8 @@ site.test('a preview stays only while its link is in the text', ON, async (app) 
 
   const answer = await ann.ok(sending(withPreview('No link')));
   assert.deepEqual(answer.content, { content: 'No link' });
+  const longer = `https://evil.invalid/?${LINK}`;
+  assert.deepEqual((await ann.ok(sending(withPreview(longer)))).content, { content: longer });
   await ann.ok(sending(withPreview(LINK), { type: 'app:Note' }));
   assert.deepEqual(await newest(bo), { content: LINK });
 
@@ -48,10 +54,22 @@ site.test('a preview stays only while its link is in the text', ON, async (app) 
   assert.deepEqual(await newest(bo), { content: 'From a phone' });
 });
 
+site.test('an edit of the back end keeps a preview only with its link', ON, async (app) => {
+  const [ann, bo] = await app.users('ann', 'bo');
+  const { id } = await ann.ok(sending(withPreview(LINK)));
+  const edit = (text) => callPlain(app.node, 'messages/edit', { from: 'ann', to: 'bo', id, text }, { app });
+
+  await edit(`See ${LINK}`);
+  assert.deepEqual(await newest(bo), withPreview(`See ${LINK}`));
+  await edit('Removed');
+  assert.deepEqual(await newest(bo), { content: 'Removed' });
+});
+
 site.test('a malformed preview is refused with its reason', ON, async (app) => {
   const [ann] = await app.users('ann', 'bo');
   const cases = [
     [{ picture: 'https://birds.invalid/eye.png' }, /JPEG/],
+    [{ picture: HUGE }, /512 pixels/],
     [{ title: 'a'.repeat(201) }, /title of 1 to 200/],
     [{ url: 'javascript:1' }, /https/],
     [{ host: 'bank.invalid' }, /must be an object/],

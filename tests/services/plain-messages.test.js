@@ -321,3 +321,16 @@ withLesson('a repetition can have the members of its content in another order', 
   assert.deepEqual(await offer({ at: [{ hour: 2, day: 1 }], price: 7 }), first);
   await assert.rejects(offer({ at: [{ hour: 1, day: 2 }], price: 7 }), { status: 409 });
 });
+
+site.test('a member quotes only what they see, and a bot quotes any message', {}, async (app) => {
+  await app.users('tom', 'mum');
+  await app.createGroup('lesson', ['tom']);
+  const { id: replyTo } = await send(app, { text: 'Secret' });
+  await app.call('group/join', { groupId: 'lesson', userId: 'mum' });
+
+  await assert.rejects(send(app, { from: 'mum', text: 'Oh', replyTo }), { status: 403, message: /does not see/ });
+  for (const from of ['tom', 'bot']) {
+    const { content } = await send(app, { from, text: 'Oh', replyTo });
+    assert.deepEqual(content.referMsg, { content: 'Secret' });
+  }
+});

@@ -180,3 +180,15 @@ withTeam('the back end learns what is wrong with a poll, and a key sends it once
   assert.equal((await start(app, LUNCH, { key: 'lunch' })).id, id);
   await assert.rejects(start(app, { ...LUNCH, multiple: true }, { key: 'lunch' }), { status: 409 });
 });
+
+withTeam('sensitive words do not check a vote', {}, async (app) => {
+  await app.call('sensitiveword/add', { word: '2' });
+  const ann = await app.connect('ann');
+  const poll = await start(app, LUNCH);
+  assert.equal(await ann.outcome(react(poll, '2')), 'sensitive_word');
+
+  await ann.ok(react(poll, KEYCAPS[1]));
+  assert.deepEqual(await voters(app, poll), [[], ['ann'], []]);
+  await ann.ok(react(poll, KEYCAPS[1], false));
+  assert.deepEqual(await voters(app, poll), [[], [], []]);
+});

@@ -14,7 +14,7 @@ const FORM = { form: { fields: [{ id: 'wish', label: 'Wish' }] } };
 
 /** Returns the message, if the node has stored it. */
 async function sendCard(step, node, from, conversation) {
-  const message = newMessage(step, from, conversation, node);
+  const message = Object.assign(newMessage(step, from, conversation, node), { isLocked: true });
   const text = step.model.write(step, { role: 'message', author: from, message, isSearchable: true });
   const fields = { ...placeOf(conversation, from), text: text.phrase, card: FORM };
 
