@@ -8,6 +8,9 @@
 //! * the back end has sent it in this user's name to somebody else, without a copy for the sender, or
 //! * it was for an earlier user with the same id, who was erased.
 //!
+//! A user sees an amendment of a message under the same conditions, which apply to the times of both. Delivery
+//! does not know whether a history is open, so the amendment says it: see [`Amendment::is_history_open`].
+//!
 //! A message has two times. Its id contains the time at which the id was made. Its timestamp `at` says when a
 //! node accepted it, and is the one that is compared with joins and leaves.
 //!
@@ -15,7 +18,7 @@
 //! the user has hidden or cleared, which only the store knows: see [`Shown`](crate::read::Shown).
 
 use crate::{
-    log::{Body, Changes, Item, dismissal::Dismissals},
+    log::{Amendment, Body, Changes, Item, dismissal::Dismissals},
     model::{ConversationId, Flags, Kind, Message, MessageId, Timestamp, UserId, UserKey, is_directed_at},
     store::Row,
     time::DAY,
@@ -188,7 +191,7 @@ impl<'a> Reader<'a> {
             // A personal amendment deletes messages only for the user who has made it.
             Body::Amendment(amendment) if amendment.change.is_personal() => amendment.by == *self.user,
             Body::Amendment(amendment) => {
-                self.is_in_time(amendment.sent) && self.is_in_time(amendment.at) && item.is_for(self.user)
+                self.reads_amended(amendment) && self.is_in_time(amendment.at) && item.is_for(self.user)
             }
             Body::Read(_) | Body::Fact(..) | Body::Membership(_) | Body::Event(_) | Body::Unreadable => false,
         }
@@ -230,6 +233,14 @@ impl<'a> Reader<'a> {
         MessageId::at(first)..=left.map_or(MessageId::MAX, MessageId::at)
     }
 
+    /// Whether the user sees the time of an amendment's message, or could read it in the open history when
+    /// the amendment was accepted.
+    fn reads_amended(&self, amendment: &Amendment) -> bool {
+        let sent = amendment.sent;
+        let is_in_history = |access: &Access| sent >= access.dismissed && !self.is_of_erased_user(sent);
+        self.is_in_time(sent) || amendment.is_history_open && self.group.is_some_and(is_in_history)
+    }
+
     /// Whether the user sees items that were accepted at this time.
     fn is_in_time(&self, at: Timestamp) -> bool {
         self.group.is_none_or(|access| access.includes(at)) && !self.is_of_erased_user(at)
@@ -258,6 +269,7 @@ impl<'a> Reader<'a> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::{log::Amend, model::Conversation};
 
     /// The times from 0 to 9 that a user with these changes sees.
     fn seen(changes: &[(u64, bool)], dismissed: u64, open: bool) -> Vec<u64> {
@@ -274,6 +286,31 @@ mod tests {
         assert_eq!(seen(&[(3, true), (5, false)], 0, true), [0, 1, 2, 3, 4]);
         assert_eq!(seen(&[(8, true)], 6, true), [6, 7, 8, 9]);
         assert_eq!(seen(&[], 0, true), [0; 0]);
+    }
+
+    #[test]
+    fn an_amendment_in_an_open_history_reaches_later_members_of_the_same_group() {
+        let user = UserKey::new("app", "di").unwrap();
+        let mut access = Access { dismissed: Timestamp(2), ..Access::default() };
+        access.changes.add(Timestamp(5), true);
+        let reader = Reader::with_id(&user, UserId::of(&user), Some(&access));
+        let amendment = |sent, is_history_open| Amendment {
+            by: user.clone(),
+            conversation: Conversation { kind: Kind::Group, target: "club".into() },
+            id: MessageId(1),
+            sender: "ann".into(),
+            sent: Timestamp(sent),
+            only: [].into(),
+            at: Timestamp(9),
+            change: Amend::Erased,
+            locks: false,
+            is_history_open,
+        };
+
+        assert!(reader.reads_amended(&amendment(3, true)));
+        assert!(!reader.reads_amended(&amendment(3, false)));
+        assert!(!reader.reads_amended(&amendment(1, true)));
+        assert!(!reader.after(Some(Timestamp(6))).reads_amended(&amendment(3, true)));
     }
 
     #[test]

@@ -70,6 +70,8 @@ pub enum Code {
     Contains(MaskKind),
     /// The card takes no more answers.
     CardClosed,
+    /// The answer is to an earlier version of its card.
+    CardChanged,
 }
 
 impl Code {
@@ -105,6 +107,7 @@ impl Code {
         Self::NoRelay,
         Self::CheckFailed,
         Self::CardClosed,
+        Self::CardChanged,
     ];
 
     /// All codes that clients can get.
@@ -220,6 +223,7 @@ impl Code {
             Self::NoRelay => ("no_relay", 4400, 400),
             Self::CheckFailed => ("check_failed", 1013, 503),
             Self::CardClosed => ("card_closed", 4403, 403),
+            Self::CardChanged => ("card_changed", 4403, 403),
             Self::Contains(kind) => (kind.code(), 4403, 403),
         }
     }

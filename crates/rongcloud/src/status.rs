@@ -46,9 +46,15 @@ impl Failure {
             (Code::Full, _) => 34_013,
             (Code::Policy(Rule::CreateRooms), _) => 23_410,
             (Code::Policy(Rule::OpenRooms), _) => Self::NOT_IN_ROOM.0,
-            (Code::NotAllowed | Code::CardClosed | Code::Banned | Code::OutOfScope | Code::Policy(_), _) => {
-                20_605
-            }
+            (
+                Code::NotAllowed
+                | Code::CardClosed
+                | Code::CardChanged
+                | Code::Banned
+                | Code::OutOfScope
+                | Code::Policy(_),
+                _,
+            ) => 20_605,
             (Code::RateLimited | Code::Busy | Code::SlowMode, _) => 20_604,
             (Code::CheckFailed, _) => Self::SEND_FAILED.0,
             (Code::TooLarge, _) => Self::TOO_LARGE.0,

@@ -1,7 +1,7 @@
 //! An *answer*: the message with which a user presses a button of a [card](super::card), or sends its form.
 //!
-//! A client names only the card, and a button or values: its [`Attempt`]. The node compares that with the card,
-//! and writes the whole content.
+//! A client names only the card, the `data` that it saw there, and a button or values: its [`Attempt`]. The node
+//! compares that with the card, and writes the whole content.
 //!
 //! Invariant: an [`Answer`] in a user's message fitted its card when the node accepted it. Nobody can edit it.
 
@@ -9,7 +9,10 @@ use super::{
     Fields,
     card::{Card, Field, Form, Input, Invalid, check_length, check_line},
 };
-use crate::model::{Kind, Message, MessageId, Origin};
+use crate::{
+    model::{Kind, Message, MessageId, Origin},
+    text::ascii_figure,
+};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::{collections::BTreeMap, sync::Arc};
@@ -40,6 +43,9 @@ pub enum Unfit {
     /// The back end has closed the card.
     #[error("the card is closed")]
     Closed,
+    /// The card has other `data` than the user's copy.
+    #[error("the card has changed")]
+    Changed,
     /// The card's `for` does not list the user.
     #[error("the card is for other users")]
     ForOthers,
@@ -87,6 +93,8 @@ impl Answer {
 pub struct Attempt {
     /// The id of the card's message.
     pub card: MessageId,
+    /// The `data` of the user's copy of the card, which is empty if that has none. `None`: any.
+    data: Option<String>,
     choice: Choice,
 }
 
@@ -129,7 +137,7 @@ impl Attempt {
             (None, Some(values)) => Choice::Form(values),
             (Some(_), Some(_)) | (None, None) => return Err(invalid()),
         };
-        Ok(Self { card: written.card.parse().map_err(|_| invalid())?, choice })
+        Ok(Self { card: written.card.parse().map_err(|_| invalid())?, data: written.data, choice })
     }
 
     /// Compares the attempt of `user` with the card's message, which has its latest edit.
@@ -143,6 +151,10 @@ impl Attempt {
         }
 
         let data = card.data.clone().map(|data| data.0);
+        if self.data.is_some_and(|seen| seen != data.as_deref().unwrap_or_default()) {
+            return Err(Unfit::Changed);
+        }
+
         let answer = Answer { card: self.card.to_string(), button: None, values: None, data };
         let sender = Arc::from(message.from.id());
         match self.choice {
@@ -202,7 +214,10 @@ fn checked_values(form: &Form, mut given: Values) -> Result<Values, Invalid> {
     let mut values = Values::new();
     for field in &form.fields {
         let path = format!("values.{}", field.id.0);
-        let value = given.remove(&field.id.0).unwrap_or_default();
+        let mut value = given.remove(&field.id.0).unwrap_or_default();
+        if matches!(field.input, Input::Phone | Input::Number | Input::Date) {
+            value = value.chars().filter_map(plain_sign).collect();
+        }
         let value = value.trim();
 
         if !value.is_empty() {
@@ -214,6 +229,28 @@ fn checked_values(form: &Form, mut given: Values) -> Result<Values, Invalid> {
     }
 
     if given.is_empty() { Ok(values) } else { Err(Invalid::new("values", "has an id that the form lacks")) }
+}
+
+/// A character of a number as people type or paste it, in ASCII if it has such a form. `None` if it is
+/// invisible. web/model/figures.js has the same rule.
+fn plain_sign(c: char) -> Option<char> {
+    /// The distance of the full-width forms from ASCII.
+    const FULL_WIDTH: u32 = 0xfee0;
+
+    match c {
+        '\u{ad}'
+        | '\u{61c}'
+        | '\u{200b}'..='\u{200f}'
+        | '\u{202a}'..='\u{202e}'
+        | '\u{2060}'..='\u{2069}'
+        | '\u{feff}' => None,
+        '\u{ff01}'..='\u{ff5e}' => char::from_u32(u32::from(c) - FULL_WIDTH),
+        // The full stop and the dash of Chinese and Japanese keyboards, and the Arabic decimal separator.
+        '\u{3002}' | '\u{66b}' => Some('.'),
+        '\u{30fc}' => Some('-'),
+        _ if c.is_whitespace() => Some(' '),
+        _ => ascii_figure(c).or(Some(c)),
+    }
 }
 
 fn check_value(path: &str, field: &Field, value: &str) -> Result<(), Invalid> {

@@ -44,6 +44,10 @@ pub struct Amendment {
     /// set.
     #[serde(skip)]
     pub locks: bool,
+    /// The history of its group was open when a node accepted it. So it also goes to the members who joined
+    /// after the message. It is appended like `locks`.
+    #[serde(skip)]
+    pub is_history_open: bool,
 }
 
 /// Keys of an expansion with their new values. `None` removes a key.

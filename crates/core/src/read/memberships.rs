@@ -234,7 +234,7 @@ pub fn as_reader<T>(
 }
 
 /// Whether the members of a group can read the messages from before they joined.
-pub(super) fn has_open_history(view: View<'_>, group: &GroupKey) -> Result<bool> {
+pub fn has_open_history(view: View<'_>, group: &GroupKey) -> Result<bool> {
     Ok(group_setting(view, group, GroupSetting::OpenHistory)?.is_some()
         || are_all_open(view, group.kind, &group.key)?)
 }

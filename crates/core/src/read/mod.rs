@@ -69,7 +69,7 @@ pub use history::{Direction, HistoryPage, history, replies_to};
 pub use imported::{imported, imported_anywhere, message_id};
 pub use memberships::{
     Joined, Memberships, Named, RECENTLY_LEFT, access, as_reader, former_name, groups, groups_after,
-    is_banned, readable, room_access,
+    has_open_history, is_banned, readable, room_access,
 };
 pub use penalties::{Penalties, muted_among, penalties};
 pub use receipts::{Readers, readers};

@@ -82,6 +82,7 @@ fn refusal(why: &Unfit) -> ClientError {
     let code = match why {
         Unfit::NoCard => Code::NotFound,
         Unfit::Closed => Code::CardClosed,
+        Unfit::Changed => Code::CardChanged,
         Unfit::ForOthers => Code::NotAllowed,
         Unfit::Invalid(_) => Code::BadFrame,
     };

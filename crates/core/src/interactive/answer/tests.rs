@@ -34,9 +34,13 @@ fn form(input: &str) -> Value {
 #[test]
 fn the_label_and_the_data_come_from_the_card() {
     let card = message(Kind::Group, &json!({ "buttons": [{ "id": "yes", "label": "Yes" }], "data": 7 }));
-    let accepted = answer(&card, json!({ "button": "yes", "data": "8" })).unwrap();
+    let accepted = answer(&card, json!({ "button": "yes", "data": "7" })).unwrap();
     let expected = json!({ "content": "Yes", "hy:answer": { "card": CARD, "button": "yes", "data": "7" } });
     assert_eq!(accepted.content(), expected);
+    assert_eq!(answer(&card, json!({ "button": "yes" })), Ok(accepted));
+    for outdated in ["8", ""] {
+        assert_eq!(answer(&card, json!({ "button": "yes", "data": outdated })), Err(Unfit::Changed));
+    }
 
     let of_user = Message { flags: Flags::STORED, ..card };
     assert_eq!(answer(&of_user, json!({ "button": "yes" })), Err(Unfit::NoCard));

@@ -74,7 +74,10 @@ pub(super) fn decode(bytes: &[u8]) -> Option<Body> {
             (recall.marks, optional) = postcard::take_from_bytes(optional).unwrap_or_default();
             recall.marks.keeps_last = postcard::from_bytes(optional).unwrap_or_default();
         }
-        Body::Amendment(amendment) => amendment.locks = postcard::from_bytes(optional).unwrap_or_default(),
+        Body::Amendment(amendment) => {
+            (amendment.locks, optional) = postcard::take_from_bytes(optional).unwrap_or_default();
+            amendment.is_history_open = postcard::from_bytes(optional).unwrap_or_default();
+        }
         Body::Read(_) | Body::Fact(..) | Body::Membership(_) | Body::Event(_) | Body::Unreadable => {}
     }
     Some(body)
@@ -89,6 +92,9 @@ pub(super) fn encode(id: ItemId, body: &Body) -> Result<Bytes, EncodeError> {
     match body {
         Body::Message(message) => append_message_fields(&mut bytes, message)?,
         Body::Recall(Recall { marks, .. }) => append_recall_marks(&mut bytes, *marks)?,
+        Body::Amendment(amendment) if amendment.is_history_open => {
+            postcard::to_extend(&(amendment.locks, true), &mut bytes)?;
+        }
         Body::Amendment(amendment) if amendment.locks => postcard::to_extend(&amendment.locks, &mut bytes)?,
         _ => {}
     }

@@ -15,6 +15,7 @@ use crate::{
     read::{
         Joined, View,
         copies::{choose_row, copies},
+        memberships::open_histories,
         rows::{StoredAfter, oldest_after},
     },
     store::{Checkpoint, HistoryRow, Result, Row, What},
@@ -160,6 +161,13 @@ impl CatchUp {
         let wanted_second_rows = active.has_second_rows.then_some::<&dyn Fn(&Row) -> bool>(&wanted);
         let mut rows = StoredAfter::new(view, group.id, reader.ids(), start, wanted_second_rows, counted)?;
 
+        // After too many second rows, `rows.changes` is incomplete. The device may then lack a change of any
+        // message in the history, which can begin before the user's join.
+        let mut incomplete = rows.overflows.then(|| group.clone());
+        if let Some(group) = &mut incomplete {
+            open_histories(view, &self.user, std::slice::from_mut(group))?;
+        }
+
         // Each group gets at least its newest message, even if the limit for all groups is used up.
         let limit = each.min(all.saturating_sub(self.group_rows.len())).max(1);
         let mut selection = Selection { limit, omitted_since: None };
@@ -167,9 +175,8 @@ impl CatchUp {
         while count < selection.limit + counted
             && let Some(page) = rows.next()?
         {
-            // There were too many second rows, so `rows.changes` is incomplete.
-            if rows.overflows {
-                selection.omit_changed(view, reader, group.id, &page)?;
+            if let Some(group) = &incomplete {
+                selection.omit_changed(view, reader.in_group(&group.access), group.id, &page)?;
             }
             // A message that was sent again has several rows, and counts once.
             for copies in copies(&page) {

@@ -112,6 +112,7 @@ fn an_edit_expires_with_its_message_but_can_arrive_before_it() {
             at: Timestamp::from_millis(7_000),
             change: Amend::Edit(Content::trusted(r#""edited""#.into())),
             locks: false,
+            is_history_open: false,
         })))
     });
     let (store, _) = store(vec![expired]);

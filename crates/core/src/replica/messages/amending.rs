@@ -2,9 +2,10 @@
 //!
 //! A deletion for one user is called *personal*.
 //!
-//! Users change only messages that they see, and only where they may write. Only the sender edits. The back
-//! end, which calls the server API in a user's name, can *lock* a message. Clients can then only react to it,
-//! as they can to the notices of the server. They never edit what it has sent. Deleting for oneself is always allowed.
+//! Users change only messages that their history has, and only where they may write. Only the sender edits.
+//! The back end, which calls the server API in a user's name, can *lock* a message. Clients can then only
+//! react to it, as they can to the notices of the server. They never edit what it has sent. Deleting for
+//! oneself is always allowed.
 //!
 //! Nobody edits a poll or the answer to a card. The votes of a poll are reactions, which only their voters
 //! change, and only until its end.
@@ -130,7 +131,10 @@ pub fn target(
     Ok(Some(Target {
         class: message.class.clone(),
         cid: message.cid,
-        template: amendment_of(message, by, conversation, id),
+        template: Amendment {
+            is_history_open: access.as_ref().is_some_and(|access| access.open),
+            ..amendment_of(message, by, conversation, id)
+        },
         all: Used::by(all.iter()),
         own: Used::by(own.clone()),
         own_keys: current_keys(own, &amended),
@@ -143,13 +147,16 @@ pub fn target(
     }))
 }
 
-/// What a user sees of a group or chatroom. `None` for other conversations.
+/// What a user sees in the history of a group or chatroom. `None` for other conversations.
 fn group_access(view: View<'_>, user: &UserKey, conversation: &Conversation) -> StoreResult<Option<Access>> {
     let Ok(key) = user.sibling(&conversation.target) else { return Ok(None) };
     let group = GroupKey::new(conversation.kind, key);
 
     match conversation.kind {
-        Kind::Group | Kind::Discussion => read::access(view, &group, user.id()).map(Some),
+        Kind::Group | Kind::Discussion => {
+            let open = read::has_open_history(view, &group)?;
+            Ok(Some(Access { open, ..read::access(view, &group, user.id())? }))
+        }
         Kind::Chatroom => read::room_access(view, &group).map(Some),
         Kind::Private | Kind::System | Kind::CustomerService => Ok(None),
     }
@@ -179,6 +186,7 @@ fn blank_amendment(by: &UserKey, conversation: &Conversation, id: MessageId) -> 
         at: Timestamp::ZERO,
         change: Amend::Hide,
         locks: false,
+        is_history_open: false,
     }
 }
 

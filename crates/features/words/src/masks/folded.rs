@@ -3,12 +3,9 @@
 //!
 //! Unlike the normalised form of sensitive words, it keeps all other characters, so a pattern can name `ü`.
 
-use hongyan_core::text::normalise;
+use hongyan_core::text::{ascii_figure, normalise};
 use std::ops::Range;
 
-/// The zeros of scripts with their own digits, from Arabic to Myanmar, and what precedes `❶`, `➀` and `➊`.
-const ZEROS: [u32; 12] =
-    [0x660, 0x6f0, 0x966, 0x9e6, 0xa66, 0xae6, 0xbe6, 0xe50, 0x1040, 0x2775, 0x277f, 0x2789];
 const KEYCAP: char = '\u{20e3}';
 
 /// The contents of a class of common characters for which the built-in masks need no folding, apart from the
@@ -40,10 +37,8 @@ fn push(out: &mut String, c: char) {
 
 #[inline(never)]
 fn push_rare(out: &mut String, c: char) {
-    let digit = ZEROS.iter().find_map(|zero| char::from_digit(u32::from(c).checked_sub(*zero)?, 10));
     match c {
-        _ if let Some(digit) = digit => out.push(digit),
-        '\u{2010}'..='\u{2015}' | '\u{2212}' => out.push('-'),
+        _ if let Some(figure) = ascii_figure(c) => out.push(figure),
         KEYCAP => {}
         _ => match normalise(c.encode_utf8(&mut [0; 4])) {
             normal if normal.is_ascii() => out.push_str(&normal),
