@@ -134,7 +134,8 @@ withTeam('words and masks cover the question and the options, and keep the form'
   await app.call('sensitiveword/add', { word: 'casino' });
   const ann = await connect(app, 'ann');
 
-  const numbers = { question: 'How many shall we call?', options: ['100', '200', '300', '400'] };
+  // With its keycap, the first option would be a phone number.
+  const numbers = { question: 'Which text?', options: ['100000', '200000'] };
   const unchanged = await ann.sendPoll(TEAM, numbers);
   assert.deepEqual(unchanged.content, content(numbers.question, numbers.options));
 
