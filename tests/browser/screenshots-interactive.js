@@ -42,7 +42,7 @@ const LANGUAGES = [
     poll: { question: '哪天上课？', options: ['周一', '周五'] },
     question: '周一要交哪几页作业？',
     replies: ['第 12 到 14 页', '谢谢老师！'],
-    preview: { title: '图解分数', text: '二分之一、三分之一和四分之一，附二十道练习题。' },
+    preview: { title: '图解分数', text: '二分之一、三分之一和四分之一，附练习题。' },
     translate: '翻译',
     translation: '谢谢，周一见！',
   },
@@ -92,7 +92,7 @@ const SCENES = {
   },
 
   'replies': {
-    size: { width: 820, height: 470 },
+    size: { width: 820, height: 580 },
     async play({ words, page, send }) {
       const { id } = await send({ from: 'bo', text: words.question });
       await send({ from: 'tom', text: words.replies[0], replyTo: id });
@@ -103,7 +103,7 @@ const SCENES = {
   },
 
   'link-preview': {
-    size: { width: 560, height: 440 },
+    size: { width: 560, height: 480 },
     async play({ words, page, conversation, bo }) {
       // Bo writes the preview himself, so the node fetches nothing.
       const preview = { url: LINK, ...words.preview, picture: await page.evaluate(drawPie) };
