@@ -48,11 +48,14 @@ export const answerOf = (message) => (message.origin === 'server' ? null : field
  * @param {{button?: string, values?: Record<string, string>}} choice
  */
 export function answerTo(message, { button, values }) {
-  const { buttons, quickReplies, form } = cardOf(message) ?? {};
+  const card = cardOf(message);
+  const { buttons, quickReplies, form } = card ?? {};
   const chosen = [buttons, quickReplies].flat().find((one) => one && 'id' in one && one.id === button);
   const filled = form?.fields?.filter(({ id }) => values?.[id]) ?? [];
   const words = chosen?.label ?? filled.map(({ id, label }) => `${label}: ${values?.[id]}`).join('\n');
-  const content = { content: words || '✓', 'hy:answer': { card: message.id, button, values } };
+  // The node refuses the answer if the card has other data by now.
+  const data = card ? (card.data ?? '') : undefined;
+  const content = { content: words || '✓', 'hy:answer': { card: message.id, button, values, data } };
 
   // In a group, a form goes only to the card's sender. A button also goes to those who see the card.
   const { kind, target, from, to_users: audience } = message;

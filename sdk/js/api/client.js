@@ -322,7 +322,8 @@ export class Client extends Emitter {
    *
    * @param {Message} message with the card
    * @param {import('../cards.js').CardChoice} answer
-   * @returns {Promise<Message>} rejects with `card_closed` if the back end has closed the card
+   * @returns {Promise<Message>} rejects with `card_closed` or `card_changed` if the back end has closed the card, or
+   *   changed its `data`
    */
   async answer(message, answer) {
     check({ message, answer });

@@ -24,9 +24,29 @@ async function current(client, { kind, target, id }) {
   return messages.find((message) => message.id === id);
 }
 
-/** @param {Client} client @param {MessageRef} message @param {number[]} indexes */
+/** The last unfinished vote of each client in each poll. It never rejects. @type {WeakMap<Client, Map<string, unknown>>} */
+const lastVotes = new WeakMap();
+
+/**
+ * A vote depends on the one before it, so those in one poll take turns.
+ * @param {Client} client @param {MessageRef} message @param {number[]} indexes
+ */
 export async function vote(client, message, indexes) {
   check({ message });
+  const polls = lastVotes.get(client) ?? new Map();
+  lastVotes.set(client, polls);
+
+  // The caller can change its list while the vote waits.
+  const wanted = Array.isArray(indexes) ? [...indexes] : indexes;
+  const done = Promise.resolve(polls.get(message.id)).then(() => replaceVotes(client, message, wanted));
+  /** @type {Promise<unknown>} */
+  const settled = done.catch(() => {}).then(() => polls.get(message.id) === settled && polls.delete(message.id));
+  polls.set(message.id, settled);
+  return done;
+}
+
+/** @param {Client} client @param {MessageRef} message @param {number[]} indexes */
+async function replaceVotes(client, message, indexes) {
   // The caller's copy can lack the user's earlier votes, which have to be withdrawn.
   const stored = await current(client, message);
   const poll = stored && pollOf(stored);

@@ -41,6 +41,13 @@ test('an answer has the words of its button or its values, and only a user sends
   assert.equal(answerOf({ ...answer, origin: 'server' }), null);
 });
 
+test("an answer names the card's data as the user saw it", () => {
+  const seen = (changes) => answerOf(answerTo({ ...message, ...changes }, { button: 'yes' })).data;
+  assert.equal(seen({ content: { 'hy:card': { ...card, data: '7' } } }), '7');
+  assert.equal(seen({}), '');
+  assert.equal(seen({ content: undefined }), undefined);
+});
+
 test('an answer names the members to whom the node directs it', () => {
   const inGroup = { ...message, kind: 3, target: 'club' };
   assert.equal(answerTo(message, { values: {} }).to, undefined);

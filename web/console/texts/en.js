@@ -336,6 +336,7 @@ export const en = {
   'refusal.muted': 'The user is muted.',
   'refusal.not_member': 'The user is not a member of the group or chatroom.',
   'refusal.sensitive_word': 'The text contains a sensitive word.',
+  'refusal.card_changed': 'The user answered an earlier version of a card.',
   'refusal.card_closed': 'The user answered a card that is closed.',
   'refusal.check_failed': 'The check before sending got no valid answer.',
   'refusal.not_allowed': 'The user is not allowed to do this.',

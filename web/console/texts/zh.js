@@ -322,6 +322,7 @@ export const zh = {
   'refusal.muted': '该用户已被禁言。',
   'refusal.not_member': '该用户不在此群或聊天室中。',
   'refusal.sensitive_word': '内容包含敏感词。',
+  'refusal.card_changed': '用户回复的是卡片的旧版本。',
   'refusal.card_closed': '用户回复的卡片已关闭。',
   'refusal.check_failed': '发送前审核没有得到有效响应。',
   'refusal.not_allowed': '该用户无权执行此操作。',

@@ -2,6 +2,7 @@
  * The form of a card. What the user types goes into a *draft*, so a form that is drawn again loses nothing.
  */
 
+import { plainFigures } from '../../model/figures.js';
 import { h } from '../dom.js';
 
 /**
@@ -14,14 +15,24 @@ import { h } from '../dom.js';
 /** The node refuses longer values, characters. */
 const MAX_LINE = 256;
 const MAX_TEXT = 2000;
-/** As at the node: at least three digits, and the usual signs between them. */
-const PHONE = String.raw`([ +\-\(\).\/]*\d){3,}[ +\-\(\).\/]*`;
+/** The usual signs in a phone number, also in full width, and invisible characters. */
+const SIGNS = String.raw`[\s\p{Cf}\p{Pd}+\(\).\/＋（）．／。\u2212\u30fc]*`;
+/** As at the node, which writes the number in ASCII: at least three digits, and signs between them. */
+const PHONE = String.raw`(${SIGNS}\p{Nd}){3,}${SIGNS}`;
+
+/** A field for numbers drops the digits of other scripts, and has no selection that a script could replace. @param {InputEvent} e */
+function insertPlain(e) {
+  const plain = plainFigures(e.data ?? '');
+  if (!e.cancelable || !e.data || plain === e.data) return;
+  e.preventDefault();
+  document.execCommand('insertText', false, plain);
+}
 
 /** The attributes of an `input` for each type of field. */
 const INPUTS = new Map([
   ['email', { type: 'email', autocomplete: 'email' }],
   ['phone', { type: 'tel', autocomplete: 'tel', pattern: PHONE }],
-  ['number', { type: 'number', step: 'any' }],
+  ['number', { type: 'number', step: 'any', onbeforeinput: insertPlain }],
   ['date', { type: 'date', max: '9999-12-31' }],
 ]);
 
