@@ -26,7 +26,7 @@ use crate::{
 };
 use fjall::{Database, Keyspace};
 use hongyan_core::{
-    log::{Changes, Fact, FactKey, Item},
+    log::{Changes, Fact, FactKey, Item, RecallKey},
     model::{Conversation, ConversationId, MessageId, Timestamp, UserId, UserKey},
     store::{
         Appended, Batch, Change, Checkpoint, GroupOf, HistoryRow, Indexer, Memberships, Note, Result, Row,
@@ -425,6 +425,10 @@ impl Store for Embedded {
 
     fn notes(&self, range: RangeInclusive<Note>, limit: usize) -> Result<Vec<(Note, Seq)>> {
         self.view().notes(&range, limit)
+    }
+
+    fn has_recall(&self, message: &RecallKey) -> Result<bool> {
+        self.view().is_recalled(message)
     }
 
     fn notes_of(&self, notes: &[Note]) -> Result<Vec<Option<Seq>>> {

@@ -11,7 +11,7 @@ import { binary } from '../../support/node-process.js';
 const READS = {
   frame: `blocked blocks call_get card contacts conversation conversations directory find friend_remarks groups history
     hosted hosted_groups hosted_members hosted_pins imported members penalties permission profile push_key readers
-    pinned_messages requests room_info search unread users`,
+    link_preview pinned_messages replies reply_counts requests room_info search unread users`,
   topic: `aliUrl chrmPull minioUrl pullKV pullMsg pullSeAtts pullUS qnUrl qryCHMsg qryGMsg qryMsg qryMsgRead
     qryMsgReadCntBatch qryPMsg qryRLBatch qryRelationFilter qryRelationR qrySMsg qryUnpush queryChrmI s3Url stcUrl`,
   api: `conversation/{attribute,notification,type/notification}/get entrust/{group,joined/group}/query

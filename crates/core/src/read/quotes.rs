@@ -66,14 +66,25 @@ fn replacement(
 ) -> Result<Option<Content>> {
     let Some(reply) = parse_reply(content) else { return Ok(None) };
     let is_gone =
-        quotes_recalled(view, conversation, &reply)? || quotes_erased(view, app, conversation, &reply)?;
+        quotes_recalled(view, app, conversation, &reply)? || quotes_erased(view, app, conversation, &reply)?;
     Ok(if is_gone { replace_quote(reply.fields) } else { None })
 }
 
-fn quotes_recalled(view: View<'_>, conversation: ConversationId, reply: &Reply<'_>) -> Result<bool> {
+fn quotes_recalled(
+    view: View<'_>,
+    app: &str,
+    conversation: ConversationId,
+    reply: &Reply<'_>,
+) -> Result<bool> {
     let Some(original) = reply.original else { return Ok(false) };
     let rows = view.rows_of(conversation, original)?;
-    Ok(copies::ranked(rows.iter()).first().is_some_and(|row| row.flags.has(Flags::RECALLED)))
+    if let Some(row) = copies::ranked(rows.iter()).first() {
+        return Ok(row.flags.has(Flags::RECALLED));
+    }
+
+    // Retention deletes the original before its reply.
+    let Some(author) = &reply.author else { return Ok(false) };
+    view.store.has_recall(&(original, conversation, UserId::in_app(app, author)))
 }
 
 /// An erased message leaves no row, so only the reply tells whose it was.

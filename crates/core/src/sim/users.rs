@@ -15,8 +15,7 @@ use std::{collections::VecDeque, sync::Arc};
 /// A third of the messages are replies to one of this many messages, those that were acknowledged first.
 pub const ROOTS: usize = 3;
 
-/// The content of a reply. Its original is unknown, so reads do not remove its quote: after a recall, they
-/// would do so only at the nodes where the original has not expired.
+/// The content of a reply. Its original is unknown, so reads never change it.
 pub fn reply_to(root: MessageId) -> Content {
     Content::trusted(format!(r#"{{"referMsgUid":"unknown","hy:root":"{root}"}}"#).into())
 }

@@ -31,7 +31,10 @@ pub use lists::{
     users_are_listed_by_name,
 };
 pub use random::same_as_memory;
-pub use replies::{older_replies_are_indexed_step_by_step, replies_are_listed_while_they_have_their_content};
+pub use replies::{
+    a_recalled_quote_stays_blank_after_retention, older_replies_are_indexed_step_by_step,
+    replies_are_listed_while_they_have_their_content,
+};
 use std::{ops::RangeInclusive, sync::Arc};
 
 /// Creates stores for the tests.
@@ -107,6 +110,7 @@ macro_rules! store_conformance {
             trimming_keeps_unknown_facts,
             imported_messages_have_rows_of_their_own,
             replies_are_listed_while_they_have_their_content,
+            a_recalled_quote_stays_blank_after_retention,
             older_replies_are_indexed_step_by_step,
             same_as_memory
         );

@@ -47,6 +47,7 @@ macro_rules! common_methods {
             former_groups(user: &UserKey, after: Option<&GroupOf>, limit: usize) -> Vec<GroupOf>;
             members(group: ConversationId, after: &str, limit: usize) -> Vec<(Arc<str>, Changes)>;
             member(group: ConversationId, user: &str) -> Changes;
+            has_recall(message: &$crate::log::RecallKey) -> bool;
             summaries(user: UserId) -> (Seq, Vec<Summary>);
             summaries_after(
                 user: UserId,

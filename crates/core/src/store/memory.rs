@@ -14,7 +14,7 @@ use super::{
     index::{is_kept, is_placeholder},
 };
 use crate::{
-    log::{Body, Changes, Fact, FactKey, Item},
+    log::{Body, Changes, Fact, FactKey, Item, RecallKey},
     model::{Conversation, ConversationId, Kind, MessageId, Timestamp, UserId, UserKey},
 };
 use bytes::Bytes;
@@ -309,6 +309,10 @@ impl Store for MemoryStore {
 
     fn notes(&self, range: RangeInclusive<Note>, limit: usize) -> Result<Vec<(Note, Seq)>> {
         Ok(self.read().notes.range(range).take(limit).map(|(note, seq)| (note.clone(), *seq)).collect())
+    }
+
+    fn has_recall(&self, message: &RecallKey) -> Result<bool> {
+        self.read().is_recalled(message)
     }
 
     fn notes_of(&self, notes: &[Note]) -> Result<Vec<Option<Seq>>> {

@@ -72,7 +72,7 @@ pub use rows::{HistoryRow, Newest, Row, Summary, SummaryChange, What};
 pub use skipping::SkippingDamage;
 
 use crate::{
-    log::{Changes, Fact, FactKey, Item, Vector},
+    log::{Changes, Fact, FactKey, Item, RecallKey, Vector},
     model::{Clock, Conversation, ConversationId, MessageId, NodeId, Timestamp, UserId, UserKey},
 };
 use bytes::Bytes;
@@ -410,6 +410,9 @@ pub trait Store: Send + Sync {
 
     /// When a user was a member of a group.
     fn member(&self, group: ConversationId, user: &str) -> Result<Changes>;
+
+    /// Whether a message was recalled. That is known also after the message and its recall have expired.
+    fn has_recall(&self, message: &RecallKey) -> Result<bool>;
 
     /// All summaries of the user, and the position of the log up to which they are complete.
     fn summaries(&self, user: UserId) -> Result<(Seq, Vec<Summary>)> {

@@ -7,7 +7,7 @@ use super::{Postgres, error::malformed, log, lookup::encoded, table_name};
 use crate::codec::{self, CHECKPOINTS, Decoded, FACTS, HISTORY, INBOX, LOG, MEMBERS, NOTES, SECOND_ROWS};
 use bytes::Bytes;
 use hongyan_core::{
-    log::{Changes, Fact, FactKey, Item},
+    log::{Changes, Fact, FactKey, Item, RecallKey},
     model::{Conversation, ConversationId, MessageId, Timestamp, UserId, UserKey},
     store::{
         Appended, Batch, Change, Checkpoint, GroupOf, HistoryRow, Memberships, Note, Result, Row, ScanOrder,
@@ -178,6 +178,11 @@ impl Store for Postgres {
     fn notes(&self, range: RangeInclusive<Note>, limit: usize) -> Result<Vec<(Note, Seq)>> {
         let decode = |key: &[u8], value: &[u8]| Ok((Note(key.to_vec()), codec::read_seq(value)?));
         self.range(NOTES, (&range.start().0, &range.end().0), ScanOrder::Ascending, limit, decode)
+    }
+
+    fn has_recall(&self, message: &RecallKey) -> Result<bool> {
+        let key = codec::recall_key(message).to_vec();
+        Ok(!self.query("select key from recalls where key = $1", &[&key])?.is_empty())
     }
 
     fn notes_of(&self, notes: &[Note]) -> Result<Vec<Option<Seq>>> {

@@ -4,7 +4,7 @@ use super::{Author, Provider, append, every, history, private, user};
 use crate::{
     log::{Body, Item},
     model::{Kind, Message, MessageId, OldId, Root, Timestamp},
-    read::{Direction, Position, View, replies_to, reply_counts},
+    read::{Direction, Position, View, quotes::without_recalled_quote, replies_to, reply_counts},
     store::{Seq, Store, expire, index::replies::add_rows, index_replies},
 };
 use std::sync::Arc;
@@ -87,6 +87,31 @@ pub fn replies_are_listed_while_they_have_their_content(provider: &mut impl Prov
     while store.trim(Timestamp::MAX, 9).unwrap() {}
     assert_eq!([listed(&store, root), listed(&store, imported_root)], [[0; 0]; 2]);
     assert_eq!(history(&store, private("ann", "bo").replied()), []);
+}
+
+/// Retention deletes an original before its reply. The quote of a recalled one does not return then.
+pub fn a_recalled_quote_stays_blank_after_retention(provider: &mut impl Provider) {
+    let (store, mut east) = (provider.create(every(1)), Author::new(1));
+    let originals = [500, 600].map(|ms| east.message("bo", Kind::Private, "ann", ms, "secret"));
+    let recall = east.recall(&originals[0], 700);
+    append(&store, 1_000, &[&originals[..], &[recall]].concat());
+
+    let replies = originals.each_ref().map(|original| {
+        let id = original.concerned().message;
+        let json =
+            format!(r#"{{"referMsgUid":"{id}","referMsgUserId":"bo","referMsg":{{"content":"secret"}}}}"#);
+        east.message("ann", Kind::Private, "bo", 9_000, &json)
+    });
+    append(&store, 9_000, &replies);
+    while store.trim(Timestamp::from_millis(2_000), 9).unwrap() {}
+    assert_eq!(store.items(&[1, 2]).unwrap(), [None, None]);
+
+    let end = Position { seq: store.state().unwrap().seq, vector: Arc::default() };
+    let has_quote = |reply| {
+        let shown = without_recalled_quote(View { store: &store, end: &end }, reply).unwrap();
+        shown.content().unwrap().text().contains("secret")
+    };
+    assert_eq!(replies.map(has_quote), [false, true]);
 }
 
 /// A store has no rows of replies until their indexing begins. It then continues after a restart.
