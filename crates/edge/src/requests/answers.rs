@@ -12,7 +12,7 @@ use crate::{
 use hongyan_core::{
     interactive::answer::{self, Accepted, Attempt, Typed, Unfit},
     log::Item,
-    model::{Content, Conversation, Flags, Marks},
+    model::{Content, Conversation, Flags, Marks, Origin},
     read::{self, Shown},
     replica::Outgoing,
 };
@@ -65,7 +65,8 @@ async fn accept(session: &Session, field: Value, message: &Outgoing) -> Result<A
             Shown::new(view).message(conversation.id(&user), reader, id)
         })
     });
-    let item = read.await?.flatten();
+    // A node of 0.6 lets a client edit a card into a message that the back end has sent.
+    let item = read.await?.flatten().filter(|item| item.origin() == Some(Origin::Server));
 
     let card = item.as_deref().and_then(Item::message).ok_or(Unfit::NoCard);
     card.and_then(|card| attempt.accept(session.client.user.id(), card)).map_err(|why| refusal(&why))

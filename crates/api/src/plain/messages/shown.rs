@@ -15,7 +15,7 @@ use hongyan_core::{
     files::{has_links, links_in, named_by},
     interactive::{answer::Answer, card::Card},
     log::Item,
-    model::{Flags, Kind, Message, MessageId, UserKey, json::parse_content},
+    model::{Flags, Kind, Message, MessageId, Origin, UserKey, json::parse_content},
 };
 use hongyan_interfaces::files::{FileId, FileInfo};
 use serde_json::{Value, json};
@@ -96,7 +96,7 @@ fn describe(item: &Item, files: &[FileInfo]) -> Option<Fields> {
     let message = item.message()?;
     let is_deleted = message.flags.has(Flags::RECALLED);
     let content = parse_content(message.content.json());
-    let card = Card::of(message);
+    let card = Card::of(message).filter(|_| item.origin() == Some(Origin::Server));
 
     let mut fields = head(item.concerned().message, message.kind, &message.from, &message.to)
         .with("text", hongyan_plain::message_text(message, &message.content))

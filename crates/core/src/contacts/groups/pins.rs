@@ -19,6 +19,9 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 use std::sync::Arc;
 
+/// Most receivers of a notice that is for some members. Each of them gets the list of all.
+const MAX_TOLD: usize = 100;
+
 /// An entry of the list.
 #[derive(Serialize, Deserialize)]
 struct Listed {
@@ -89,8 +92,10 @@ impl Plan<'_> {
     ) -> Result<(), Refused> {
         if let Some(by) = self.by {
             let only = group.told_of(self.view, by, message.at(), self.now)?;
-            let data = json!({ "messageId": message.concerned().message.to_string() });
-            self.notice_to(&group.key, only, operation, &data);
+            if only.len() <= MAX_TOLD {
+                let data = json!({ "messageId": message.concerned().message.to_string() });
+                self.notice_to(&group.key, only, operation, &data);
+            }
         }
 
         self.hint_members(&group.key);
