@@ -78,6 +78,9 @@ describe('polls on the chat page', () => {
     await page.keyboard.press('Escape');
     await option('Salad 1 vote').click();
     await option('Salad 0 votes', false).waitFor();
+    await option('Salad 0 votes').dblclick();
+    await ann.shot('polls-double-click');
+    assert.equal(await option(/^Salad/).getAttribute('aria-pressed'), 'true');
 
     const content = { content: 'Drinks?\n1️⃣ Tea\n2️⃣ Water', 'hy:poll': { multiple: true, ends: 1 } };
     await bo.send({ ...TEAM, type: 'RC:TxtMsg', content });

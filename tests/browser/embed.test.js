@@ -72,6 +72,11 @@ describe('the bridge', () => {
     assert.equal(await opened, true);
     await app.message('for Ann').waitFor();
 
+    await app.set({ lang: 'ar' });
+    await app.page.locator('html[lang=ar] .frame[dir=rtl]').waitFor();
+    await app.set({ lang: null });
+    await app.page.locator('html[lang|=en] .frame[dir=ltr]').waitFor();
+
     await app.event('navigation', { canGoBack: true });
     assert.equal(await app.call('back'), true);
     await app.event('navigation', { canGoBack: false });

@@ -8,6 +8,7 @@ import { answerOf, answerTo, cardOf } from '../../sdk/js/host/content.js';
 import { listen } from '../base/events.js';
 import { isHidden } from '../model/blocked.js';
 import { ownAnswers, readCard, responseTo } from '../model/cards.js';
+import { preview } from '../model/content.js';
 import { hasMembers, keyOf } from '../model/conversation.js';
 import { attempt, objectOf } from '../model/fields.js';
 import { canWrite } from '../model/permission.js';
@@ -79,7 +80,7 @@ export function cards({ ui, client, store, views, chat, uploads }) {
 
     const isPrivate = hasMembers(item) && !people.partner(item) && !item.mine;
     const hint = isPrivate ? ui.t('answer.private', { name: people.name(item.from, placeOf(item)) }) : '';
-    return { buttons, form: { ...card.form, hint, isOff: !mayWrite } };
+    return { buttons, form: { ...card.form, name: preview(item, ui.t, people), hint, isOff: !mayWrite } };
   }
 
   /** @param {Item} item */

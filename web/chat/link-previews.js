@@ -12,14 +12,14 @@ import { CONTENT_LIMIT } from '../view/media.js';
 
 /**
  * @typedef {import('../model/link-previews.js').LinkPreview} LinkPreview
- * @typedef {import('./assembly.js').Needs<'ui' | 'store' | 'views' | 'sdk'>} Needs
+ * @typedef {import('./assembly.js').Needs<'ui' | 'store' | 'views' | 'sdk' | 'memory'>} Needs
  */
 
 /** @param {Needs} needs @returns {import('./thread-features.js').ThreadFeature} */
-export function linkPreviews({ ui, store, views, sdk }) {
+export function linkPreviews({ ui, store, views, sdk, memory }) {
   /** Each drawing asks for the previews of all rows, and finding one parses its text. @type {WeakMap<object, LinkPreview | null>} */
   const ofContents = new WeakMap();
-  const typed = new TypedPreview(fetchPreview, ({ title }) => {
+  const typed = new TypedPreview(memory, fetchPreview, ({ title }) => {
     ui.announce(`${ui.t('linkpreview')}: ${title}`);
     draw();
   });
@@ -55,15 +55,19 @@ export function linkPreviews({ ui, store, views, sdk }) {
 
   const isOffered = () => sdk.hasLinkPreviews && ui.has('link-previews');
 
+  /** After a reload, an edit is in the text field before its message is loaded. @param {string} id */
+  function editOf(id) {
+    const item = store.threads.get(store.open)?.items.find((one) => one.id === id);
+    return item ? { id, text: textOf(item) ?? '', preview: shown(item) } : { id, text: '', preview: null };
+  }
+
   function follow() {
     const { composer } = views;
     const id = composer?.edited?.id;
-    const item = id && store.threads.get(store.open)?.items.find((one) => one.id === id);
-    typed.follow({
-      key: store.open,
-      text: composer && isOffered() ? composer.input.value : '',
-      edited: item ? { id: item.id, text: textOf(item) ?? '', preview: shown(item) } : undefined,
-    });
+    const edited = id ? editOf(id) : undefined;
+    typed.follow(
+      composer && isOffered() ? { key: store.open, text: composer.input.value, edited } : { key: '', text: '' },
+    );
     draw();
   }
 

@@ -53,6 +53,7 @@ export class EmbeddedChat {
     // A conversation replaces the previous one, also one of another kind.
     if (addressNamesIn(values).length > 0) for (const name of ADDRESS_NAMES) this.#setAttribute(name, values[name]);
     for (const key of Object.keys(ATTRIBUTES).filter(has)) this.#setAttribute(key, values[key]);
+    this.#declareLanguage();
     if (has('functions')) this.#setFunctions(values.functions ?? []);
     for (const key of JSON_PROPERTIES.filter(has)) Reflect.set(this.#element, key, values[key]);
 
@@ -96,6 +97,12 @@ export class EmbeddedChat {
   #setAttribute(key, value) {
     if (value === undefined || value === null) this.#element.removeAttribute(dashed(key));
     else this.#element.setAttribute(dashed(key), value);
+  }
+
+  /** Gives the document a language. An empty `lang` keeps the element from inheriting it, so it follows the device. */
+  #declareLanguage() {
+    if (!this.#element.hasAttribute('lang')) this.#element.lang = '';
+    document.documentElement.lang = this.#element.lang || navigator.language;
   }
 
   /** @param {string[]} names of the functions that the host answers */

@@ -7,7 +7,7 @@ import { listen } from '../base/events.js';
 import { isId } from '../format.js';
 import { isShown } from '../model/content.js';
 import { HISTORY_PAGE, keyOf, KIND, parseKey } from '../model/conversation.js';
-import { correctionsOf, versionsOf } from '../model/corrections.js';
+import { correctionsOf, storedIds } from '../model/corrections.js';
 import { isMessageId } from '../model/replies.js';
 import { MAX_PAGE, newest } from '../model/requests.js';
 import { hasAllUnread, oldestId } from '../model/thread.js';
@@ -99,15 +99,19 @@ export class History {
     if (t.loading === 'busy') return store.outdate('thread', key, PATIENCE);
     if (!t.loaded) return;
 
-    const versions = versionsOf(t);
+    const requested = storedIds(t);
     const turn = this.#loads.get(key);
-    const page = await this.backTo(key, isRoom ? oldestId(t) : undefined).catch((e) =>
-      isUnreadable(key, e) ? { messages: [], more: false } : Promise.reject(e),
-    );
+    /** @type {import('../model/corrections.js').Amendment[]} */
+    const amendments = [];
+    const answered = new AbortController();
+    listen(this.client, 'amended', (amendment) => amendments.push(amendment), answered.signal);
+    const page = await this.backTo(key, isRoom ? oldestId(t) : undefined)
+      .catch((e) => (isUnreadable(key, e) ? { messages: [], more: false } : Promise.reject(e)))
+      .finally(() => answered.abort());
     if (this.#loads.get(key) !== turn || store.threads.get(key) !== t || !t.loaded || t.detached) return;
     if (/** @type {string} */ (t.loading) === 'busy') return store.outdate('thread', key, PATIENCE);
 
-    const { changed, missing, hasHole, more } = correctionsOf(t, versions, page);
+    const { changed, missing, hasHole, more } = correctionsOf(t, requested, amendments, page);
     if (hasHole) return this.reloadThread(key);
     for (const m of page.messages) if (m.delete && changed.has(m.id)) store.deleteMessage(key, m.id);
     if (changed.size) store.amend(key, (m) => (changed.has(m.id) ? (changed.get(m.id) ?? null) : m));

@@ -29,18 +29,19 @@ export class TypedPreview {
   #link = '';
   /** By link. null: there is none, or none yet. @type {Map<string, LinkPreview | null>} */
   #known = new Map();
-  /** The places in which the user has removed the preview, with its link. @type {Map<string, string>} */
-  #removed = new Map();
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   #timer;
+  #memory;
   #fetch;
   #changed;
 
   /**
+   * @param {import('./memory.js').Memory} memory keeps which previews the user has removed
    * @param {(kind: number, target: string, link: string) => Promise<LinkPreview>} fetch
    * @param {(arrived: LinkPreview) => void} changed the preview of the text field has arrived
    */
-  constructor(fetch, changed) {
+  constructor(memory, fetch, changed) {
+    this.#memory = memory;
     this.#fetch = fetch;
     this.#changed = changed;
   }
@@ -55,14 +56,21 @@ export class TypedPreview {
   /** @param {Typed} typed */
   follow(typed) {
     const { key, text, edited } = typed;
+    const before = this.#typed;
+    const hasLeftEdit = before.edited && before.key === key && before.edited.id !== edited?.id;
+    if (hasLeftEdit) this.#forgetRemoval();
     this.#typed = typed;
-    if (!text.trim()) this.#removed.delete(placeOf(typed));
+    if (!text.trim()) this.#forgetRemoval();
     this.#link = this.#chooseLink();
 
     this.stop();
     const link = this.#link;
     if (!link || this.#known.has(link) || link === edited?.preview?.url) return;
     this.#timer = setTimeout(() => this.#load(key, link), PAUSE);
+  }
+
+  #forgetRemoval() {
+    this.#memory.setRemovedPreview(placeOf(this.#typed), undefined);
   }
 
   #chooseLink() {
@@ -72,7 +80,7 @@ export class TypedPreview {
     // An edit keeps its preview, and gets none for a link that was sent without one.
     const old = typedLinks(edited?.text ?? '');
     const link = links.find((one) => one === edited?.preview?.url) ?? links.find((one) => !old.includes(one)) ?? '';
-    return link === this.#removed.get(placeOf(this.#typed)) ? '' : link;
+    return link && link === this.#memory.removedPreview(placeOf(this.#typed)) ? '' : link;
   }
 
   /** @param {string} key @param {string} link */
@@ -89,14 +97,14 @@ export class TypedPreview {
 
   /** The user wants no preview of this link in this text. */
   remove() {
-    this.#removed.set(placeOf(this.#typed), this.#link);
+    this.#memory.setRemovedPreview(placeOf(this.#typed), this.#link);
     this.#link = '';
   }
 
   /** The text is sent. Returns its preview. The next text asks again for links that had none. */
   take() {
     const preview = this.current;
-    this.#removed.delete(placeOf(this.#typed));
+    this.#forgetRemoval();
     for (const [link, known] of this.#known) if (!known) this.#known.delete(link);
     return preview;
   }

@@ -206,6 +206,20 @@ export class Memory {
     this.#set(EDITS, `${root} draft`, draft.text ? draft : undefined);
   }
 
+  /**
+   * The link whose preview the user has removed from a draft or an edit.
+   * @param {string} place key of the conversation, or id of the edited message
+   * @returns {string | undefined}
+   */
+  removedPreview(place) {
+    return this.#read(EDITS)[`${place} preview`];
+  }
+
+  /** @param {string} place @param {string | undefined} link */
+  setRemovedPreview(place, link) {
+    this.#set(EDITS, `${place} preview`, link);
+  }
+
   /** The edit that is in the text field of a conversation. @param {string} key */
   openEdit(key) {
     return this.edit(this.#read(EDITS)[key]);

@@ -21,7 +21,10 @@ export const HAS_FILES = 'hongyan.uploads.files';
 export const DRAFTS = 'hongyan.drafts';
 export const REPLIES = 'hongyan.replies';
 export const MENTIONS = 'hongyan.mentions';
-/** By message: an unfinished edit. By conversation: the id of the message whose edit is in the text field. */
+/**
+ * By message: an unfinished edit. By conversation: the id of the message whose edit is in the text field. With a suffix:
+ * the draft in a panel of replies, or the link whose preview the user has removed.
+ */
 export const EDITS = 'hongyan.edits';
 export const SNAPSHOT = 'hongyan.snapshot';
 /** By group: the announcement that the user has seen. */

@@ -214,3 +214,32 @@ test('a failed message has the words with which the back end has refused it', as
   await settle();
   assert.deepEqual([item.error, item.reason], ['blocked', '']);
 });
+
+test('a reaction that was missed in a chatroom appears, although its message changes during the request', async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout', 'setInterval', 'Date'], now: 1_000_000 });
+  const { client, store, chat, rooms } = servicesOf(new FakeClient(), annsStore(), { pace: 0 });
+  const room = { kind: 4, target: 'show' };
+  const own = { emoji: '👍', users: ['ann'] };
+  const missed = { emoji: '🎉', users: ['bo'] };
+  const before = [message(1, { ...room, reactions: [own] }), message(2, room)];
+  client.answers.joinRoom = { messages: before, total: 2 };
+  client.answers.history = { messages: structuredClone(before), more: false };
+  await logIn(chat, 'token');
+  chat.open(await rooms.join('show'));
+  await pass(t, 1000);
+
+  const page = Promise.withResolvers();
+  client.answers.history = () => page.promise;
+  client.asked = [];
+  client.emit('live');
+  await pass(t, 100);
+  client.emit('amended', { ...room, what: 'react', id: 'm001', by: 'ann', emoji: '👍', on: false, at: 1 });
+  client.emit('recall', { ...room, id: 'm002', by: 'bo' });
+  page.resolve({ messages: [message(1, { ...room, reactions: [own, missed] }), message(2, room)], more: false });
+  await pass(t, 1000);
+
+  const [reacted, recalled] = store.thread('4:show').items;
+  assert.deepEqual(reacted.reactions, [missed]);
+  assert.equal(recalled.recalled, true);
+  assert.equal(client.requests('history').length, 1);
+});

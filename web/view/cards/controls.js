@@ -4,6 +4,7 @@
 
 import { h, icon } from '../dom.js';
 import { outLink } from '../links.js';
+import { onFirstClick } from '../thread/gestures.js';
 import { drawForm } from './form.js';
 
 /**
@@ -35,15 +36,6 @@ export function drawPicture(src) {
   img.addEventListener('error', () => (img.hidden = true));
   return img;
 }
-
-/**
- * An answer moves the messages, so the second click of a double click can hit any button.
- * @param {() => void} run
- * @returns {(e: MouseEvent) => void}
- */
-const onFirstClick = (run) => (e) => {
-  if (e.detail <= 1) run();
-};
 
 /** @param {Button} button @param {RowContext} context @param {CardActions} actions */
 function drawButton({ id, label, style, link, isChosen, isOff, isWaiting }, { item }, actions) {

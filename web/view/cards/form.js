@@ -6,7 +6,7 @@ import { plainFigures } from '../../model/figures.js';
 import { h } from '../dom.js';
 
 /**
- * @typedef {import('../../model/cards.js').Card['form'] & {hint: string, isOff: boolean}} Form
+ * @typedef {import('../../model/cards.js').Card['form'] & {name: string, hint: string, isOff: boolean}} Form
  * @typedef {Form['fields'][number]} Field
  * @typedef {Map<string, {value: string, start?: number | null, end?: number | null}>} Draft the value and the selection
  *   of each field, by its id
@@ -74,7 +74,7 @@ function labelled({ label, required }, control) {
  * @param {Draft} draft
  * @param {(values: Record<string, string>) => void} send gets the fields that are not blank
  */
-export function drawForm(ui, { fields, submit, hint, isOff }, draft, send) {
+export function drawForm(ui, { fields, submit, name, hint, isOff }, draft, send) {
   const controls = fields.map((field) => boundControl(field, draft));
 
   /** @param {SubmitEvent} e */
@@ -96,7 +96,13 @@ export function drawForm(ui, { fields, submit, hint, isOff }, draft, send) {
   const words = h('bdi', {}, submit || ui.t('compose.send'));
   const button = h('button', { class: 'button primary', 'data-focus': 'submit' }, words);
   const rows = fields.map((field, i) => labelled(field, controls[i]));
-  const all = h('fieldset', { disabled: isOff }, rows, hint && h('p', { class: 'hint' }, hint), button);
+  const all = h(
+    'fieldset',
+    { disabled: isOff, 'aria-label': name },
+    rows,
+    hint && h('p', { class: 'hint' }, hint),
+    button,
+  );
   const form = h('form', { class: 'answer-form', onsubmit, onkeydown }, all);
   return form;
 }

@@ -4,6 +4,7 @@
 
 import { directionOf } from '../../language/direction.js';
 import { h, icon, setText } from '../dom.js';
+import { onFirstClick } from '../thread/gestures.js';
 
 /** @typedef {import('../../model/types.js').Item} Item */
 
@@ -19,14 +20,14 @@ import { h, icon, setText } from '../dom.js';
 
 const TICK = ['m6 12.5 4 4 8-9'];
 
-/** @param {import('../ui.js').Ui} ui @param {string} text @param {() => void} onclick */
-function optionView({ t }, text, onclick) {
+/** @param {import('../ui.js').Ui} ui @param {string} text @param {() => void} toggle */
+function optionView({ t }, text, toggle) {
   const count = h('span', { class: 'poll-count', 'aria-hidden': 'true' });
   const spokenCount = h('span', { class: 'sr-only' });
   const bar = h('span', { class: 'poll-bar' });
   const button = h(
     'button',
-    { type: 'button', class: 'poll-option', onclick },
+    { type: 'button', class: 'poll-option', onclick: onFirstClick(toggle) },
     h('span', { class: 'poll-mark' }, icon(TICK)),
     h('span', { class: 'poll-text' }, h('bdi', { dir: directionOf(text) }, text)),
     count,

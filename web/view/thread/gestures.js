@@ -56,3 +56,12 @@ export function replyGestures(rows, reply) {
   });
   rows.addEventListener('pointercancel', end);
 }
+
+/**
+ * Ignores the second click of a double click. It would undo the first, or hit another button after the messages move.
+ * @param {() => void} run
+ * @returns {(e: MouseEvent) => void}
+ */
+export const onFirstClick = (run) => (e) => {
+  if (e.detail <= 1) run();
+};
