@@ -44,7 +44,7 @@ it('in a group, a card says who answers it, and a reply to a form stays private'
 
   const card = guest.message('Book a table');
   await card.getByText('Other members do not see your answer. It goes to Host.').waitFor();
-  await card.getByLabel('Phone').fill('none');
+  await card.getByRole('group', { name: 'Book a table', exact: true }).getByLabel('Phone').fill('none');
   await card.getByRole('button', { name: 'Book' }).click();
   await card.locator('input:user-invalid').waitFor();
   await card.getByLabel('Phone').fill('+49 (171) 3920012');
