@@ -56,3 +56,29 @@ it('a user answers a card once, fills in its form, and sees it closed. A copy of
   assert.doesNotMatch(await card.locator('.meta').textContent(), /edited/i);
   await ann.leave();
 });
+
+it('a form takes the digits of other scripts', async (t) => {
+  const { messages } = backend();
+  const bo = await connect(t, 'bo');
+  const fields = [
+    { id: 'phone', label: 'Phone', type: 'phone' },
+    { id: 'guests', label: 'Guests', type: 'number' },
+  ];
+  const card = { form: { fields, submit: 'Book' }, data: 'table-7' };
+  const { id } = await messages.send({ from: 'bo', to: 'cy', text: 'A table?', card });
+  const cy = await Visitor.of(
+    t,
+    `<hongyan-chat token="${await token('cy')}" with="bo" style="height: 700px"></hongyan-chat>`,
+  );
+  const form = cy.message('A table?');
+
+  await form.getByLabel('Phone').fill('\u202a＋８６\u2011١٣٨\u202c');
+  await form.getByLabel('Guests').focus();
+  await cy.page.keyboard.insertText('١٢');
+  await cy.page.keyboard.press('Enter');
+  await cy.marked('Phone: +86-138', 'Delivered');
+
+  const { messages: history } = await bo.history(1, 'cy');
+  assert.deepEqual(answerOf(history.at(-1)), { card: id, values: { phone: '+86-138', guests: '12' }, data: 'table-7' });
+  await cy.leave();
+});

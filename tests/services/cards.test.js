@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
+import { plainFigures } from '../../web/model/figures.js';
 import { until } from '../support/wait.js';
 import { PUBLIC, Site, group, room } from './support/apps.js';
 import { FORM, OFFER, answer, plain, sendCard } from './support/cards.js';
@@ -43,7 +44,7 @@ site.test('a click is one event, with which the back end closes the card for eve
   await site.settled();
 
   const ann = await app.west.connect('ann');
-  const click = answer(TOM, card, { ...YES, data: 'offer-8' }, { push: { text: 'invented' } });
+  const click = answer(TOM, card, { ...YES, data: 'offer-7' }, { push: { text: 'invented' } });
   const sent = await ann.ok(click);
   const stored = { 'content': 'Accept', 'hy:answer': { card: card.id, ...YES, data: 'offer-7' } };
   assert.deepEqual(sent.content, stored);
@@ -77,6 +78,7 @@ site.test('an answer has to fit a card of the back end that its user sees', HOOK
   for (const [user, frame, code] of [
     [bo, answer(IN_LESSON, card, YES), 'not_allowed'],
     [reader, answer(IN_LESSON, card, YES), 'not_allowed'],
+    [ann, answer(IN_LESSON, card, { ...YES, data: 'offer-8' }), 'card_changed'],
     [ann, answer(IN_LESSON, card, { button: 'no' }), 'bad_frame'],
     [ann, answer(IN_LESSON, card, { values: {} }), 'bad_frame'],
     [ann, answer(IN_LESSON, card, {}), 'bad_frame'],
@@ -115,7 +117,7 @@ site.test("RongCloud's protocol and single requests have the same check, in any 
   const card = await sendCard(app, TO_ANN, OFFER);
   const vendor = await app.vendor('ann');
   for (const button of ['no', 'yes']) {
-    const field = JSON.stringify({ card: card.id, button, data: 'offer-8' });
+    const field = JSON.stringify({ card: card.id, button });
     const request = { 1: 3, 2: 'RC:TxtMsg', 3: `{"hy:answer":null,"\\u0068y:answer":${field}}` };
     await vendor.publish('ppMsgP', 'tom', request);
   }
@@ -164,6 +166,43 @@ site.test(
     assert.doesNotMatch(JSON.stringify(bo.frames), /12345678/);
   },
 );
+
+site.test(
+  'an answer to a card whose data has changed is refused, and does not report the new one',
+  HOOK,
+  async (app) => {
+    const { id } = await sendCard(app, TO_ANN, OFFER);
+    const ann = await app.connect('ann');
+    const click = async () =>
+      answer(TOM, { id }, { ...YES, data: (await ann.messages(TOM))[0].content['hy:card'].data });
+    const outdated = await click();
+
+    await plain(app, 'messages/edit', { from: 'tom', ...TO_ANN, id, card: { ...OFFER, data: 'offer-8' } });
+
+    assert.equal(await ann.outcome(outdated), 'card_changed');
+    assert.deepEqual(await newEvents(app), []);
+    assert.equal((await ann.ok(await click())).content['hy:answer'].data, 'offer-8');
+  },
+);
+
+site.test('a form takes numbers as people type and paste them, and stores them in ASCII', {}, async (app) => {
+  const fields = ['phone', 'number', 'date', 'text'].map((type) => ({ id: type, label: type, type }));
+  const card = await sendCard(app, TO_ANN, { form: { fields } });
+  const ann = await app.connect('ann');
+
+  for (const [id, typed, stored] of [
+    ['phone', '＋８６（１０）１３８００', '+86(10)13800'],
+    ['phone', '١٢٣٤٥', '12345'],
+    ['phone', '\u202a+1\u00a0415\u2011555\u20110132\u202c', '+1 415-555-0132'],
+    ['number', '\u200e\u2212۱۲٫۵', '-12.5'],
+    ['number', '１。５', '1.5'],
+    ['date', '２０２７－０１－３１', '2027-01-31'],
+  ]) {
+    const { content } = await ann.ok(answer(TOM, card, { values: { [id]: typed, text: '１' } }));
+    assert.deepEqual(content['hy:answer'].values, { [id]: stored, text: '１' });
+    assert.equal(plainFigures(typed), stored, 'the page has the same rule');
+  }
+});
 
 site.test('a chatroom has buttons, but no forms', HOOK, async (app) => {
   await plain(app, 'rooms/put', { id: 'show' });

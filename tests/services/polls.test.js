@@ -76,6 +76,49 @@ withTeam('users vote, change and withdraw, and all nodes and devices count alike
   await assert.rejects(result(app, poll), { status: 404 });
 });
 
+withTeam('of overlapping votes the last one counts, also after a refused one', {}, async (app) => {
+  const ann = await connect(app, 'ann');
+  const poll = await ann.sendPoll(TEAM, { ...LUNCH, multiple: true });
+  const voteAtOnce = async (...choices) =>
+    (await Promise.allSettled(choices.map((choice) => ann.vote(poll, choice)))).map(({ status }) => status);
+
+  assert.deepEqual(await voteAtOnce([0, 1], [7], [2]), ['fulfilled', 'rejected', 'fulfilled']);
+  assert.deepEqual(await voters(app, poll), [[], [], ['ann']]);
+  await voteAtOnce([1], []);
+  assert.deepEqual(await voters(app, poll), [[], [], []]);
+});
+
+withTeam('a later member votes in an earlier poll and gets its votes, while the history is open', {}, async (app) => {
+  const poll = await start(app, LUNCH);
+  await plain(app, 'conversations/update', { id: 'team', members: { di: 'write' } });
+  await site.settled();
+  const [ann, di, away] = [await connect(app, 'ann'), await connect(app.west, 'di'), await connect(app, 'di')];
+  const [live, caughtUp] = [di, away].map((device) => {
+    const votes = [];
+    device.on('amended', ({ by, emoji }) => votes.push(`${by} ${emoji}`));
+    return votes;
+  });
+  const texts = [];
+  di.on('message', ({ content }) => texts.push(content.content));
+  await away.disconnect();
+
+  await di.vote(poll, [0]);
+  await site.settled();
+  await ann.vote(poll, [1]);
+  await away.connect(await app.token('di'));
+  await until(() => live.length >= 2 && caughtUp.length >= 2, 'both devices have both votes');
+  assert.deepEqual([live, caughtUp], Array(2).fill(['di 1️⃣', 'ann 2️⃣']));
+  assert.deepEqual(await voters(app, poll), [['di'], ['ann'], []]);
+
+  await app.call('group/history/set', { groupId: 'team', open: 0 });
+  await site.settled();
+  await assert.rejects(di.react(poll, '3️⃣'), { code: 'not_found' });
+  await ann.react(poll, '👍');
+  await ann.send({ ...TEAM, type: 'RC:TxtMsg', content: { content: 'after' } });
+  await until(() => texts.includes('after'), 'the later text has arrived');
+  assert.equal(live.length, 2);
+});
+
 withTeam('an erased voter does not count, and a deleted poll has no result', {}, async (app) => {
   const poll = await start(app, { ...LUNCH, multiple: true });
   const [ann, bo] = await app.users('ann', 'bo');
