@@ -95,11 +95,11 @@ withTeam('a later member votes in an earlier poll and gets its votes, while the 
   const [ann, di, away] = [await connect(app, 'ann'), await connect(app.west, 'di'), await connect(app, 'di')];
   const [live, caughtUp] = [di, away].map((device) => {
     const votes = [];
-    device.on('amended', ({ by, emoji }) => votes.push(`${by} ${emoji}`));
+    device.addEventListener('amended', ({ detail: { by, emoji } }) => votes.push(`${by} ${emoji}`));
     return votes;
   });
   const texts = [];
-  di.on('message', ({ content }) => texts.push(content.content));
+  di.addEventListener('message', ({ detail }) => texts.push(detail.content.content));
   await away.disconnect();
 
   await di.vote(poll, [0]);
