@@ -44,7 +44,7 @@ function layout(close) {
   const notice = h('p', { id: 'notice', class: 'notice', hidden: true });
   const form = composer();
   form.querySelector('#subject')?.after(h('p', { id: 'audience', class: 'slow', hidden: true }));
-  form.querySelector('#input')?.setAttribute('data-t-placeholder', 'message.reply');
+  form.querySelector('#input')?.setAttribute('data-t-placeholder', 'replies.write');
 
   const inner = h('div', { id: 'conversation', class: 'conversation' }, head, logPlace(), notice, form);
   inner.querySelector('#log')?.setAttribute('aria-labelledby', 'title');
