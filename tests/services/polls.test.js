@@ -89,7 +89,7 @@ withTeam('of overlapping votes the last one counts, also after a refused one', {
 });
 
 withTeam('a later member votes in an earlier poll and gets its votes, while the history is open', {}, async (app) => {
-  const poll = await start(app, LUNCH);
+  const poll = { ...TEAM, id: (await start(app, LUNCH)).id };
   await plain(app, 'conversations/update', { id: 'team', members: { di: 'write' } });
   await site.settled();
   const [ann, di, away] = [await connect(app, 'ann'), await connect(app.west, 'di'), await connect(app, 'di')];
