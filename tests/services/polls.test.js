@@ -27,8 +27,8 @@ function content(question, options, settings = {}) {
 }
 
 /** A client of the SDK. */
-async function connect(app, user) {
-  const one = client(app.node);
+async function connect(app, user, options) {
+  const one = client(app.node, options);
   app.clients.push({ close: () => one.disconnect() });
   await one.connect(await app.token(user));
   return one;
@@ -92,7 +92,8 @@ withTeam('a later member votes in an earlier poll and gets its votes, while the 
   const poll = { ...TEAM, id: (await start(app, LUNCH)).id };
   await plain(app, 'conversations/update', { id: 'team', members: { di: 'write' } });
   await site.settled();
-  const [ann, di, away] = [await connect(app, 'ann'), await connect(app.west, 'di'), await connect(app, 'di')];
+  const [ann, di] = [await connect(app, 'ann'), await connect(app.west, 'di')];
+  const away = await connect(app, 'di', { device: 'tablet' });
   const [live, caughtUp] = [di, away].map((device) => {
     const votes = [];
     device.addEventListener('amended', ({ detail: { by, emoji } }) => votes.push(`${by} ${emoji}`));
