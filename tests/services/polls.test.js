@@ -101,6 +101,7 @@ withTeam('a later member votes in an earlier poll and gets its votes, while the 
   });
   const texts = [];
   di.addEventListener('message', ({ detail }) => texts.push(detail.content.content));
+  await until(() => away.log.some(([name]) => name === 'live'), 'the device has a cursor');
   await away.disconnect();
 
   await di.vote(poll, [0]);
