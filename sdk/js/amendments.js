@@ -47,6 +47,8 @@ export const sameEmoji = (a, b) => plain(a) === plain(b);
 function edited(message, { content, at, locked }) {
   const result = { ...message, content, edited: at };
   if (locked) result.locked = true;
+  // As in the history: after an edit that does not lock, the content may be a client's.
+  else if (result.origin === 'server') delete result.origin;
   if (content?.mentionedInfo?.type === 1 || content?.mentionedInfo?.type === 2) result.mentioned = true;
   else delete result.mentioned;
   return result;

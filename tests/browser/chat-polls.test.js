@@ -61,7 +61,8 @@ describe('polls on the chat page', () => {
     await page.locator('.reaction').first().waitFor();
     assert.deepEqual(await page.locator('.reaction').allTextContents(), ['👍 1']);
     await inspect(ann, 'polls-voted');
-    await page.locator('.mine .message-more').click();
+    // Enter on a selected poll opens its menu, and casts no vote.
+    await page.locator('.message.mine').press('Enter');
     await page.getByRole('menuitem', { name: 'Copy' }).waitFor();
     assert.equal(await page.getByRole('menuitem', { name: 'Edit' }).count(), 0);
     await page.keyboard.press('Escape');

@@ -84,6 +84,8 @@ export function takeSnapshot(store) {
       ...c,
       draft: '',
       restriction: undefined,
+      pins: undefined,
+      mayPin: undefined,
       last: c.last && shortened(c.last),
       messages,
       name,

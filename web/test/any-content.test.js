@@ -167,3 +167,12 @@ test('the time for the links and mentions of a text grows with its length alone'
   };
   assertLinear(links, 19_000, 'links');
 });
+
+test('a snapshot has no pins, whose authors can be blocked and whose size is not counted', () => {
+  const store = annsStore();
+  const pins = [message(1, { content: { content: 'pinned' } })];
+  Object.assign(store.conversation(1, 'bo'), { last: message(2, { content: { content: 'last' } }), pins });
+  const snapshot = JSON.stringify(takeSnapshot(store));
+  assert.match(snapshot, /"content":"last"/);
+  assert.doesNotMatch(snapshot, /"content":"pinned"/);
+});

@@ -365,7 +365,7 @@ export class ThreadView {
     } else if ((e.key === 'Enter' && this.ui.focused === current) || e.key === 'ContextMenu' || (e.key === 'F10' && e.shiftKey)) {
       const found = this.#list.find(current);
       if (!found) return;
-      const inner = current?.querySelector('.bubble a, .bubble button:not(.quote, .person-link)');
+      const inner = current?.querySelector('.bubble a, .bubble button:not(.quote, .person-link, .poll-option, .poll-voters)');
       if (e.key === 'Enter' && inner instanceof HTMLElement) inner.click();
       else found.openMenu(/** @type {Element} */ (current?.querySelector('.bubble') ?? current));
     } else return;

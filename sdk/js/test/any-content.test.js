@@ -129,3 +129,10 @@ describe('RongIMLib', () => {
     );
   });
 });
+
+test('a message of the server keeps its origin only through an edit that locks it', () => {
+  const sent = { id: 'M1', origin: 'server', content: { content: 'a' } };
+  const edit = { id: 'M1', what: 'edit', at: 1, content: { content: 'b' } };
+  assert.equal(applyAmendment(sent, { ...edit, locked: true }).origin, 'server');
+  assert.equal(applyAmendment(sent, edit).origin, undefined);
+});
