@@ -19,7 +19,7 @@ import { say } from './support/wire.js';
 const site = new Site({ settings: { ...SEARCH, 'groups.user_search': true } });
 
 /** Enough to list the rows of the tables. */
-const NO_CHATS = { own: { private: {}, group: {} }, others: { private: {}, group: {}, room: {} } };
+const NO_CHATS = { own: { private: {}, group: {}, room: {} }, others: { private: {}, group: {}, room: {} } };
 const OUTSIDE_ROOM = ['not_member', 'policy_open_rooms'];
 const sorted = (list) => [...new Set(list)].sort();
 
