@@ -7,10 +7,7 @@
 //! `sdk/js/polls.js` has the same rules. Both pass `sdk/poll-vectors.json`.
 
 use super::{Fields, is_text};
-use crate::{
-    log::Amended,
-    model::{Content, Message, Timestamp},
-};
+use crate::model::{Content, Timestamp};
 use serde_json::{Value, json};
 use std::{collections::BTreeSet, sync::Arc};
 
@@ -118,13 +115,6 @@ pub struct Poll {
 }
 
 impl Poll {
-    /// The poll that a stored message is. One that an older node has let its sender edit is an ordinary text,
-    /// because its votes were for other options.
-    #[must_use]
-    pub fn of(message: &Message, amended: &Amended) -> Option<Self> {
-        if amended.edit.is_some() { None } else { Self::in_content(&message.class, &message.content) }
-    }
-
     /// The poll that a content of this class is.
     #[must_use]
     pub fn in_content(class: &str, content: &Content) -> Option<Self> {

@@ -12,7 +12,7 @@ use super::{
     reactions::{self, Reactions},
 };
 use crate::{
-    interactive::card::Card,
+    interactive::{card::Card, poll::Poll},
     model::{
         Content, Conversation, ConversationId, Kind, Message, MessageId, Origin, Timestamp, UserId, UserKey,
     },
@@ -193,6 +193,13 @@ impl Amended {
     pub fn protects(&self, message: &Message) -> bool {
         let is_server_notice = message.is_notice() && message.origin() == Some(Origin::Server);
         message.marks.locked || self.locked || is_server_notice || Card::of(message).is_some()
+    }
+
+    /// The poll that `message` is. One that an older node has let its sender edit is an ordinary text, because
+    /// its votes were for other options.
+    #[must_use]
+    pub fn poll(&self, message: &Message) -> Option<Poll> {
+        if self.edit.is_some() { None } else { Poll::in_content(&message.class, &message.content) }
     }
 
     /// Whether moderators cannot delete `message`. The lock of a call's record is only against its two users.

@@ -12,6 +12,7 @@ mod amendments;
 mod attributes;
 pub mod calls;
 mod catch_up;
+pub mod conformance;
 mod conversations;
 mod copies;
 mod directory;

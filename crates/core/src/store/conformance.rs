@@ -12,7 +12,6 @@ mod imported;
 mod items;
 mod lists;
 mod random;
-mod replies;
 
 use super::{Batch, Indexer, MemoryStore, Newest, ScanOrder, Seq, State, Store, StoreError, Summary, What};
 use crate::{
@@ -31,10 +30,6 @@ pub use lists::{
     users_are_listed_by_name,
 };
 pub use random::same_as_memory;
-pub use replies::{
-    a_recalled_quote_stays_blank_after_retention, older_replies_are_indexed_step_by_step,
-    replies_are_listed_while_they_have_their_content,
-};
 use std::{ops::RangeInclusive, sync::Arc};
 
 /// Creates stores for the tests.
@@ -109,9 +104,6 @@ macro_rules! store_conformance {
             superseded_facts_are_deleted,
             trimming_keeps_unknown_facts,
             imported_messages_have_rows_of_their_own,
-            replies_are_listed_while_they_have_their_content,
-            a_recalled_quote_stays_blank_after_retention,
-            older_replies_are_indexed_step_by_step,
             same_as_memory
         );
     };
@@ -132,7 +124,7 @@ macro_rules! store_conformance {
 /// All ids.
 pub const ALL: RangeInclusive<MessageId> = MessageId(0)..=MessageId::MAX;
 
-const fn every(checkpoint_every: u64) -> Indexer {
+pub(crate) const fn every(checkpoint_every: u64) -> Indexer {
     Indexer {
         checkpoint_every,
         #[cfg(test)]
@@ -140,7 +132,7 @@ const fn every(checkpoint_every: u64) -> Indexer {
     }
 }
 
-fn private(a: &str, b: &str) -> ConversationId {
+pub(crate) fn private(a: &str, b: &str) -> ConversationId {
     ConversationId::of(Kind::Private, "app", a, b)
 }
 
@@ -149,7 +141,7 @@ fn id_of(name: &str) -> UserId {
 }
 
 /// Appends items at a time in milliseconds.
-fn append(store: &dyn Store, ms: u64, items: &[Arc<Item>]) -> State {
+pub(crate) fn append(store: &dyn Store, ms: u64, items: &[Arc<Item>]) -> State {
     store
         .append(&Batch { at: Timestamp::from_millis(ms), items: items.to_vec(), ..Batch::default() })
         .unwrap()
@@ -163,7 +155,7 @@ fn inbox(store: &dyn Store, name: &str) -> Vec<(Seq, What)> {
 }
 
 /// Positions of the rows in a conversation's history, by id.
-fn history(store: &dyn Store, conversation: ConversationId) -> Vec<(Seq, What)> {
+pub(crate) fn history(store: &dyn Store, conversation: ConversationId) -> Vec<(Seq, What)> {
     let rows = store.history(conversation, ALL, ScanOrder::Ascending, Seq::MAX, 100).unwrap();
     rows.into_iter().map(|(_, row)| (row.seq, row.what)).collect()
 }

@@ -29,7 +29,7 @@ pub(super) mod authored;
 mod imported;
 mod kinds;
 mod planner;
-pub(super) mod replies;
+pub(crate) mod replies;
 
 pub use kinds::{is_kept, is_placeholder, is_recent_kind, is_superseded, placeholder};
 

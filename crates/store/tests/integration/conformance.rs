@@ -39,3 +39,4 @@ impl Provider for Directory {
 }
 
 hongyan_core::store_conformance!(Directory::new());
+hongyan_core::read_conformance!(Directory::new());

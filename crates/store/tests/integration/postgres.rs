@@ -61,6 +61,7 @@ impl Provider for Database {
 }
 
 hongyan_core::store_conformance!(#[hongyan_test_needs::needs(postgres)] => Database { server: Server::start(), indexer: Indexer::default() });
+hongyan_core::read_conformance!(#[hongyan_test_needs::needs(postgres)] => Database { server: Server::start(), indexer: Indexer::default() });
 
 /// Appends batches until `stop`, repeats those that fail, and counts them in `batches`. Returns the items
 /// that it has written and all that it has read.

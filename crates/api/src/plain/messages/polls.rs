@@ -128,7 +128,7 @@ impl Get {
 
         let unamended = Amended::default();
         let amended = item.amended().unwrap_or(&unamended);
-        let poll = Poll::of(message, amended).ok_or_else(|| ApiError::parameter("id", "is not a poll"))?;
+        let poll = amended.poll(message).ok_or_else(|| ApiError::parameter("id", "is not a poll"))?;
 
         let voters = poll.count(&amended.reactions);
         let options: Vec<Value> = std::iter::zip(&poll.wording.options, &voters)

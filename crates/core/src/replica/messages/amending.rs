@@ -142,7 +142,7 @@ pub fn target(
         is_from_server: message.origin() == Some(Origin::Server),
         is_call: message.is_call(),
         is_answer: answer::Answer::of(message).is_some(),
-        poll: Poll::of(message, &amended).map(Box::new),
+        poll: amended.poll(message).map(Box::new),
         amended,
     }))
 }

@@ -100,7 +100,7 @@ pub fn index_replies(store: &dyn Store) -> Result<bool> {
 }
 
 /// Writes the rows of the replies among these items, which were read from the log.
-pub(in crate::store) fn add_rows(store: &dyn Store, mut items: Vec<Stored>) -> Result<()> {
+pub(crate) fn add_rows(store: &dyn Store, mut items: Vec<Stored>) -> Result<()> {
     let mut changes = Vec::new();
     items.retain(|(seq, item)| {
         let rows = rows(*seq, item);

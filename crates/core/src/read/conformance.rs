@@ -1,13 +1,43 @@
-//! Tests of the rows of replies.
+//! Tests of reads that have to pass with every store: replies and their quotes.
 
-use super::{Author, Provider, append, every, history, private, user};
+use super::{Direction, Position, View, quotes::without_recalled_quote, replies_to, reply_counts};
 use crate::{
     log::{Body, Item},
     model::{Kind, Message, MessageId, OldId, Root, Timestamp},
-    read::{Direction, Position, View, quotes::without_recalled_quote, replies_to, reply_counts},
-    store::{Seq, Store, expire, index::replies::add_rows, index_replies},
+    store::{
+        Seq, Store,
+        conformance::{Author, Provider, append, every, history, private, user},
+        expire,
+        index::replies::add_rows,
+        index_replies,
+    },
 };
 use std::sync::Arc;
+
+/// Like [`store_conformance`](crate::store_conformance), for the functions of this module.
+#[macro_export]
+macro_rules! read_conformance {
+    (#[$attribute:meta] => $provider:expr) => {
+        $crate::read_conformance!(
+            #[$attribute] => $provider,
+            replies_are_listed_while_they_have_their_content,
+            a_recalled_quote_stays_blank_after_retention,
+            older_replies_are_indexed_step_by_step
+        );
+    };
+    (#[$attribute:meta] => $provider:expr, $($name:ident),+) => {
+        $(
+            #[$attribute]
+            #[test]
+            fn $name() {
+                $crate::read::conformance::$name(&mut $provider);
+            }
+        )+
+    };
+    ($provider:expr) => {
+        $crate::read_conformance!(#[cfg(test)] => $provider);
+    };
+}
 
 impl Author {
     /// A reply of ann to bo.
@@ -138,4 +168,9 @@ pub fn older_replies_are_indexed_step_by_step(provider: &mut impl Provider) {
     }
     assert_eq!(count(&store, root), 20);
     assert_eq!(history(&store, private("ann", "bo").replied()).len(), 20);
+}
+
+#[cfg(test)]
+mod tests {
+    crate::read_conformance!(crate::store::conformance::Memory);
 }
