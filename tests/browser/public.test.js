@@ -12,7 +12,8 @@ import { choose, fanIn, inRoom, menuOf, say, submit, token, usePublicApp, visit 
 import { watchToasts } from './support/watch.js';
 
 const [GROUP, ROOM] = [3, 4];
-const STORE_NOTHING = 'hello ack ping visibility blocks groups profile users history room_join room_info'.split(' ');
+const STORE_NOTHING =
+  'hello ack ping visibility blocks groups profile users history pinned_messages room_join room_info'.split(' ');
 
 usePublicApp();
 
