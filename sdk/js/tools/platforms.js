@@ -6,7 +6,7 @@
  */
 
 import { readFile } from 'node:fs/promises';
-import { dirname, resolve } from 'node:path';
+import { dirname, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build, transform } from 'esbuild';
 import * as globals from '../platforms/globals.js';
@@ -31,18 +31,28 @@ const IMPORT = `import { ${Object.keys(globals).join(', ')}, realm as globalThis
 /** The directories whose modules also run in browsers. */
 const SHARED = ['.', 'api', 'push', 'storage'].map((name) => resolve(ROOT, name));
 
-/** Properties that get short names. Only the SDK uses them, and they are neither stored nor sent. */
-const INTERNAL_PROPERTIES = `addDevice addMessage awaitedUser bytesInFlight catchingUp connectionLost emitClickInAddress
-  endLeftovers explainsReplaced failingSince hasMessage hasNewId hasSentHello helloAt isChained isOutdated isUntried
-  mayBeStored measureAt nextDelay outbox pendingInput receivedIds setCursor setNodes setReceivedIds setUnsent takeByKeys
-  takeRequests transportName unsentRecords wasRefused welcomed`;
+/** A private member of a class, where it is used or declared. */
+const PRIVATE_MEMBER = /(?<=\.|^ +(?:(?:static|async|get|set) )*\*?)#(\w+)/gm;
+
+/**
+ * Turns private members into properties, which then get short names. For the targets of these bundles, each would
+ * otherwise become a `WeakMap`. The module is part of the name, so that a subclass does not share them.
+ *
+ * @param {string} source
+ * @param {string} path
+ */
+function withoutPrivateMembers(source, path) {
+  const module = relative(ROOT, path).replaceAll(/\W/g, '_');
+  return source.replaceAll(PRIVATE_MEMBER, (_, name) => `private_${module}_${name}`);
+}
 
 /** @type {import('esbuild').Plugin} */
-const importGlobals = {
-  name: 'import-globals',
+const adaptModules = {
+  name: 'adapt-modules',
   setup(bundler) {
     bundler.onLoad({ filter: /\.js$/ }, async ({ path }) => {
-      return SHARED.includes(dirname(path)) ? { contents: IMPORT + (await readFile(path, 'utf8')) } : undefined;
+      const source = withoutPrivateMembers(await readFile(path, 'utf8'), path);
+      return { contents: SHARED.includes(dirname(path)) ? IMPORT + source : source };
     });
   },
 };
@@ -57,12 +67,12 @@ export async function bundlePlatform(name) {
     entryPoints: [entry],
     bundle: true,
     minify: true,
-    mangleProps: new RegExp(`^(${INTERNAL_PROPERTIES.split(/\s+/).join('|')})$`),
+    mangleProps: /^private_/,
     format,
     target,
     external: ['react', 'react-native', 'react-native-webview'],
     define: { 'import.meta.url': 'undefined' },
-    plugins: [importGlobals],
+    plugins: [adaptModules],
     write: false,
   });
 
