@@ -59,7 +59,8 @@ describe('previews of links', { skip }, () => {
   let unanswered;
 
   async function connect(node, id) {
-    const one = client(node);
+    // A client would measure its round trips to both nodes, whose addresses are those of the test's server.
+    const one = client(node, { times: { measureDelay: 3_600_000 } });
     clients.push(one);
     await one.connect(await node.token(id));
     return one;
