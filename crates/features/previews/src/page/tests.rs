@@ -4,10 +4,10 @@ use proptest::{
     test_runner::{Config, RngSeed},
 };
 
-const UTF_8_PAGE: &[u8] = include_bytes!("samples/utf-8.html");
-const GBK_PAGE: &[u8] = include_bytes!("samples/gbk.html");
-const SHIFT_JIS_PAGE: &[u8] = include_bytes!("samples/shift_jis.html");
-const LATIN_1_PAGE: &[u8] = include_bytes!("samples/latin-1.html");
+const UTF_8_PAGE: &[u8] = include_bytes!("tests/utf-8.html");
+const GBK_PAGE: &[u8] = include_bytes!("tests/gbk.html");
+const SHIFT_JIS_PAGE: &[u8] = include_bytes!("tests/shift_jis.html");
+const LATIN_1_PAGE: &[u8] = include_bytes!("tests/latin-1.html");
 
 fn page(html: &[u8], content_type: &str) -> Option<Page> {
     read(html, content_type, &"https://site.example/birds/geese/".parse().unwrap())
