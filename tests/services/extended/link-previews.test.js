@@ -104,7 +104,7 @@ describe('previews of links', { skip }, () => {
 
   it('has the title, the description and the bytes of the picture', async () => {
     served('/pictures/geese.png?w=600&h=400', body(PNG));
-    const url = served('/birds/geese', gzipped(fromRoot('crates/features/previews/src/page/samples/utf-8.html')));
+    const url = served('/birds/geese', gzipped(fromRoot('crates/features/previews/src/page/tests/utf-8.html')));
     assert.deepEqual(await ask(ann, url), {
       url,
       title: 'Wild geese & their routes 🪿',
