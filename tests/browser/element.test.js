@@ -103,7 +103,14 @@ describe('the element', () => {
     const sent = await di.run((chat) => chat.send('Second'));
     assert.deepEqual([sent.target, sent.content], ['cy', { content: 'Second' }]);
     await di.message('Second').locator('.bubble').click({ button: 'right' });
-    assert.deepEqual(await page.locator('.menu > button').allTextContents(), ['引用', '复制', '编辑', '删除', '置顶', '多选']);
+    assert.deepEqual(await page.locator('.menu > button').allTextContents(), [
+      '引用',
+      '复制',
+      '编辑',
+      '删除',
+      '置顶',
+      '多选',
+    ]);
     await di.inspect('element-small');
     await page.keyboard.press('Escape');
 
