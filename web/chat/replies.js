@@ -1,6 +1,6 @@
 /**
- * The feature with which replies are read together: their number below a message, which opens their panel. It loads
- * replies-panel.js on first use.
+ * Shows the number of replies below a message. A click on it opens the panel of replies (replies-panel.js), which is
+ * loaded on first use.
  */
 
 import { isMessageId, rootOf } from '../model/replies.js';

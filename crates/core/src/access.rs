@@ -8,8 +8,8 @@
 //! * the back end has sent it in this user's name to somebody else, without a copy for the sender, or
 //! * it was for an earlier user with the same id, who was erased.
 //!
-//! A user sees an amendment of a message under the same conditions, which apply to the times of both. Delivery
-//! does not know whether a history is open, so the amendment says it: see [`Amendment::is_history_open`].
+//! A user sees an amendment of a message under the same conditions, which apply to the times of both. A member
+//! who joined after the message sees the amendment only if [`Amendment::is_history_open`] is set.
 //!
 //! A message has two times. Its id contains the time at which the id was made. Its timestamp `at` says when a
 //! node accepted it, and is the one that is compared with joins and leaves.

@@ -59,7 +59,7 @@ describe('previews of links', { skip }, () => {
   let unanswered;
 
   async function connect(node, id) {
-    // A client would measure its round trips to both nodes, whose addresses are those of the test's server.
+    // The SDK pings the public addresses of the nodes. The test would count these pings as fetches of a node.
     const one = client(node, { times: { measureDelay: 3_600_000 } });
     clients.push(one);
     await one.connect(await node.token(id));

@@ -1,8 +1,8 @@
 //! Compares a client's answer with its card, and writes the answer's message
 //! ([`hongyan_core::interactive::answer`]).
 //!
-//! Nothing of the client's content remains but its values. Sensitive words apply to these. Masks do not, because
-//! a form can ask for a phone number.
+//! The node rewrites the content, and keeps only the values that the client has entered. It checks them for
+//! sensitive words. It does not mask them, because a form can ask for a phone number.
 
 use super::{checks, texts};
 use crate::{

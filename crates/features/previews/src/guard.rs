@@ -74,7 +74,7 @@ impl Guard {
     }
 }
 
-/// A host with its addresses. If the lookup fails, it keeps the earlier ones.
+/// Resolves `host`. If the lookup fails, returns the host's addresses from `earlier`.
 async fn look_up(host: String, earlier: Option<&Hosts>) -> (String, Vec<IpAddr>) {
     let lookup = tokio::net::lookup_host((host.clone(), 0));
     let addresses = match tokio::time::timeout(LOOKUP_TIMEOUT, lookup).await {
