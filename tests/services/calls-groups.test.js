@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { client as sdkClient } from '../support/sdk-client.js';
 import { callPlain } from '../support/server-api.js';
+import { until } from '../support/wait.js';
 import { Site, group, room } from './support/apps.js';
 import { CALLS, RawCall, TURN, device, invitation, signals } from './support/calls.js';
 import { newId, say, to } from './support/wire.js';
@@ -179,13 +180,57 @@ site.test('only members who write are rung or join, and invalid fields are named
   }
 });
 
+site.test('a seat rings further members, again after each reaction, and within the limits', CALLS, async (app) => {
+  const [ann, bo, cy, di, ed] = await lesson(app);
+  const call = await GroupCall.dial(ann, []);
+  const ring = (user, ...users) => user.outcome(call.frame(user, 'ring', { ring: users }));
+  const rung = async () => Object.keys(await call.keys()).flatMap((key) => /^ring:\d+:(.+)/.exec(key)?.[1] ?? []);
+  const unread = async (user) => (await user.ok({ t: 'conversation', ...LESSON })).conversation.unread;
+  await call.join(bo);
+  assert.equal(await unread(cy), 0);
+
+  const { message } = await bo.ok(call.frame(bo, 'ring', { ring: ['ann', 'cy'] }));
+  const { expansion } = await cy.next((frame) => frame.t === 'amend' && /"ring:/.test(JSON.stringify(frame)));
+  assert.deepEqual(Object.values(expansion), [call.seats.get(bo)]);
+  assert.partialDeepStrictEqual(message.expansion, expansion);
+  assert.equal(await unread(cy), 1);
+  assert.equal(await ring(ann, 'cy'), 'ok');
+  assert.deepEqual(await rung(), ['cy'], 'neither ann, who is in the call, nor cy, who is being rung');
+
+  await call.take(cy, 'refuse', { reason: 'declined' });
+  assert.equal(await unread(cy), 0);
+  for (let count = 0; count < 5; count++) {
+    assert.equal(await ring(ann, 'cy'), 'ok');
+    await call.take(cy, 'refuse', { reason: 'declined' });
+  }
+  assert.equal(await ring(ann, 'cy'), 'rate_limited');
+
+  await di.ok({ t: 'block', user: 'ann' });
+  await put(app, { ann: 'write', bo: 'write', cy: 'write', di: 'write', ed: 'read' });
+  await app.call('group/history/set', { groupId: 'lesson', open: 0 });
+  await app.call('group/join', { groupId: 'lesson', userId: 'flo' });
+  await site.settled();
+  assert.equal(await ring(ann, 'di'), 'ok');
+  assert.deepEqual(await rung(), Array(6).fill('cy'), 'di has blocked ann');
+  assert.equal(await ring(bo, 'cy', 'di', 'ed'), 'full');
+  for (const user of ['ed', 'flo', 'nobody']) assert.equal(await ring(bo, user), 'not_allowed', user);
+  call.seats.set(di, call.id);
+  assert.deepEqual(
+    [await ring(di, 'cy'), await ring(ed, 'cy'), await ring(bo, 'bo')],
+    ['not_allowed', 'bad_frame', 'bad_frame'],
+  );
+
+  await app.call('user/erase', { userId: 'cy' });
+  await until(async () => !/:cy\b/.test(Object.keys(await call.keys()).join()));
+});
+
 site.test('a rung user who declines can still join, and unanswered calls are limited', CALLS, async (app) => {
   const [ann, bo, cy] = await lesson(app);
   const call = await GroupCall.dial(ann, ['bo']);
   await call.take(bo, 'refuse', { reason: 'busy' });
   assert.deepEqual(await call.keys(), {});
   await call.take(bo, 'refuse', { reason: 'declined' });
-  assert.deepEqual(await call.keys(), { 'refusal:bo': 'declined' });
+  assert.deepEqual(await call.keys(), { [`refusal:${Math.floor(call.record.at / 1000)}:bo`]: 'declined' });
   assert.equal(await cy.outcome(call.frame(cy, 'refuse', { reason: 'declined' })), 'not_allowed');
 
   const dial = (...ring) => invitation(LESSON, { ring });

@@ -101,9 +101,15 @@ test('a group call notifies those whom it rings, until they join, decline or mis
   await cy.ok({ t: 'call_refuse', ...record, reason: 'declined' });
   for (const phone of [bos, cys]) assert.deepEqual(await shown(phone), ['Handled on another device.', 'read', 0]);
 
+  // Cy has read the record by now.
+  await cy.ok({ t: 'read', kind: 3, target: 'lesson' });
+  await bo.ok({ t: 'call_ring', ...record, seat, ring: ['cy'] });
+  assert.deepEqual((await shown(cys)).slice(0, 2), ['Voice call', 'audio']);
+
   await ann.ok({ t: 'call_end', ...record, seat: message.id, reason: 'hangup' });
   await bo.ok({ t: 'call_end', ...record, seat, reason: 'hangup' });
   assert.deepEqual(await shown(dis), ['Missed call', true, 1]);
+  assert.deepEqual(await shown(cys), ['Missed call', true, 0]);
   await settled(node);
   assert.deepEqual(
     [bos, cys, dis, eds].flatMap(({ requests }) => requests),

@@ -27,7 +27,7 @@ import { Sync } from '../service/sync.js';
 import { Unconfirmed } from '../service/unconfirmed.js';
 import { Uploads } from '../service/uploads.js';
 import { layout } from '../view/layout.js';
-import { player } from '../view/media/player.js';
+import { stopPlayer } from '../view/media/players.js';
 import { followPersonLinks } from '../view/person-link.js';
 import { SettingsView } from '../view/settings.js';
 import { Calling } from './calling.js';
@@ -144,7 +144,7 @@ export class Page {
       store.notify();
     });
     listen(client, 'recall', ({ id }) => {
-      if (player(ui).key === `m:${id}`) player(ui).stop();
+      stopPlayer(ui, `m:${id}`);
       ui.dispatchEvent(new CustomEvent('recall', { detail: id }));
     });
     listen(client, 'notificationclick', ({ kind, target }) => {

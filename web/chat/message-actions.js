@@ -13,7 +13,7 @@ import { audienceOf, referenceTo } from '../model/replies.js';
 import { parts } from '../parts.js';
 import { sameEmoji } from '../../sdk/js/host/values.js';
 import { pictureSource } from '../view/media.js';
-import { player } from '../view/media/player.js';
+import { stopPlayer } from '../view/media/players.js';
 import { previewIn } from '../view/preview.js';
 
 /** @typedef {import('../model/types.js').Item} Item */
@@ -112,7 +112,7 @@ function openViewer(page, chosen) {
   });
   const index = viewable.findIndex(({ item }) => (item.id ? item.id === chosen.id : item === chosen));
 
-  player(ui).stop();
+  stopPlayer(ui);
   if (index < 0) return;
   const media = viewable.map(({ item, what }) => ({ ...what, id: item.id }));
   page.navigation.whenLoaded(parts.pictures(), ({ Viewer }) => new Viewer(ui, media, index));

@@ -3,7 +3,7 @@
  */
 
 import { KIND, parseKey } from '../model/conversation.js';
-import { player } from '../view/media/player.js';
+import { stopPlayer } from '../view/media/players.js';
 
 /** Emits `move` before a conversation is opened or closed. */
 export class Navigation extends EventTarget {
@@ -133,7 +133,7 @@ export class Navigation extends EventTarget {
 
   #move() {
     this.moves++;
-    player(this.ui).stop();
+    stopPlayer(this.ui);
     this.dispatchEvent(new Event('move'));
   }
 

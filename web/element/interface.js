@@ -17,7 +17,7 @@ import { refreshOrDropCached } from '../service/cached.js';
 import { local } from '../base/storage.js';
 import sheet from '../styles/main.css';
 import { h } from '../view/dom.js';
-import { player } from '../view/media/player.js';
+import { stopPlayer } from '../view/media/players.js';
 import { Ui } from '../view/ui.js';
 import { addressOf } from './address.js';
 import { disabledIn, themeOf } from './attributes.js';
@@ -326,7 +326,7 @@ export class Interface {
   hide() {
     this.ui.closeMenu?.();
     this.page.views.composer?.interruptRecording();
-    player(this.ui).stop();
+    stopPlayer(this.ui);
     for (const video of this.ui.frame.querySelectorAll('video')) if (!video.srcObject) video.pause();
   }
 

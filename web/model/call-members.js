@@ -1,10 +1,8 @@
 /**
- * Whom the caller of a group can ring, and who has declined. Pure. It is loaded with the call's panel.
+ * Whom a group call can ring, and who has declined. Pure. It is loaded with the call's panel.
  */
 
 import { fold } from './fold.js';
-
-const REFUSAL = 'refusal:';
 
 /**
  * The loaded members that match a search, by name. Readers cannot take part, and a blocked user would not be rung.
@@ -27,6 +25,5 @@ export function ringable(people, key, text) {
 
 /** The users who decline a group call with these keys of its record. @param {Record<string, unknown>} [keys] */
 export function decliners(keys = {}) {
-  const refusals = Object.keys(keys).filter((key) => key.startsWith(REFUSAL));
-  return refusals.map((key) => key.slice(REFUSAL.length));
+  return Object.keys(keys).flatMap((key) => /^refusal:\d+:(.+)/s.exec(key)?.[1] ?? []);
 }

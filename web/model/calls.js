@@ -35,7 +35,8 @@ export const isCrossed = (m) => recordOf(m, m.time)?.outcome === 'crossed';
  * @param {number} now
  * @param {string} [me]
  */
-export const isInvitation = (m, now, me) => !m.mine && recordOf(m, now, me)?.outcome === 'ringing';
+export const isInvitation = (m, now, me) =>
+  (!m.mine || Boolean(m.call?.ring)) && recordOf(m, now, me)?.outcome === 'ringing';
 
 /** The key of the text that names a call. @param {{isVideo: boolean}} call */
 export const titleKey = ({ isVideo }) => (isVideo ? 'call.video' : 'call.voice');

@@ -79,7 +79,7 @@ test('the record reads well for the caller, for a rung member, and for the other
   assert.deepEqual(lines(seat('bo', 5)), Array(3).fill('[Video call]'));
   assert.deepEqual(lines({ ...seat('bo', 5), ...end('hangup', 80) }), [finished, missed, finished]);
   assert.deepEqual(lines(end('no_answer', 60)), [nobody, missed, nobody]);
-  assert.equal(lines({ 'refusal:cy': 'declined', ...end('cancelled', 9) })[1], '[Video call] Declined');
+  assert.equal(lines({ [`refusal:${TIME}:cy`]: 'declined', ...end('cancelled', 9) })[1], '[Video call] Declined');
 
   const { names, action } = chatOf('di', { ...seat('bo', 5), ...end('hangup', 80) }).bubble();
   assert.deepEqual({ names, action }, { names: ['ann', 'bo'], action: 'call.again' });
@@ -119,7 +119,7 @@ test('a member who cannot join a running call begins no second one', () => {
 });
 
 test('only a refusal names a member as having declined', () => {
-  assert.deepEqual(decliners({ ...seat('bo', 1), 'refusal:cy:2': 'declined' }), ['cy:2']);
+  assert.deepEqual(decliners({ ...seat('bo', 1), 'refusal:5:cy:2': 'declined' }), ['cy:2']);
   assert.deepEqual(decliners(undefined), []);
 });
 

@@ -253,7 +253,7 @@ test('a call counts only for those whom it rings, and no longer when it is decli
   assert.equal(store.conversations.get('3:club').unread, 2);
 
   client.conversationsOnServer[0].last = record(4, ['ann', 'cy']);
-  const expansion = { 'refusal:ann': 'declined' };
+  const expansion = { 'refusal:4:ann': 'declined' };
   client.emit('amended', { ...CLUB, what: 'expand', id: record(4).id, by: 'ann', at: 1, expansion });
   await pass(t, 200);
   assert.equal(store.conversations.get('3:club').unread, 1);

@@ -1,5 +1,6 @@
 /** A call as the application sees it. docs/sdk-calls.md describes it. */
 
+import { check } from '../arguments.js';
 import { HongyanError } from '../errors.js';
 import { Capture } from './capture.js';
 import { Peers, streamOf } from './peers.js';
@@ -85,7 +86,7 @@ export class Call extends EventTarget {
   }
 
   /**
-   * The other user, or the caller of a group call. It is null in one's own group call. For an outgoing call for two in
+   * The other user. In a group call, the one who has rung this user, or else the caller: null in one's own. For an outgoing call for two in
    * a group, it is null until the group has been read.
    */
   get peer() {
@@ -222,6 +223,16 @@ export class Call extends EventTarget {
   /** Ends a call for two, or leaves a group call. It ends here at once, and the node is told as soon as possible. */
   async hangUp() {
     this.#host.report({ type: 'hangUp' });
+  }
+
+  /** Rings further members of the group into this call. @param {string[]} users */
+  async ring(users) {
+    check({ users });
+    const { kind, target, id, seat } = this;
+    if (!this.isGroup || id === null || seat === null) {
+      throw new HongyanError('not_allowed', 'only a device with a seat in a group call rings others');
+    }
+    await this.#host.request({ t: 'call_ring', kind, target, id, seat, ring: [...users] });
   }
 
   /** Removes a participant from a group call, for good. Only a moderator may. @param {string} seat */

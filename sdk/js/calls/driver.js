@@ -6,6 +6,7 @@
 import { toMessage } from '../message.js';
 import { Call } from './call.js';
 import { Machine } from './machine.js';
+import { ringsOf } from './rings.js';
 
 /**
  * @typedef {import('./machine.js').Input} Input
@@ -67,7 +68,7 @@ export class CallDriver {
     link.addEventListener('live', () => this.#live(), options);
     link.addEventListener('state', ({ detail }) => this.#stateChanged(detail), options);
     link.addEventListener('message', ({ detail }) => this.notice(detail), options);
-    link.addEventListener('amended', ({ detail }) => this.run({ ...detail, type: 'amended' }), options);
+    link.addEventListener('amended', ({ detail }) => this.#amended(detail), options);
     link.addEventListener('recall', ({ detail }) => this.run({ ...detail, type: 'recalled' }), options);
     link.addEventListener('call_signal', ({ detail }) => this.run({ ...detail, type: 'signal' }), options);
 
@@ -87,12 +88,30 @@ export class CallDriver {
     else if (state !== 'connected') this.run({ type: 'offline' });
   }
 
+  /** @param {{kind: number, target: string, id: string, expansion?: Record<string, string | null>}} amendment */
+  #amended({ kind, target, id, expansion }) {
+    this.run({ type: 'amended', kind, target, id, expansion });
+
+    // The user is rung into a running call, whose record this device may not know.
+    const { session } = this.#link.driver;
+    const ring = ringsOf({ id }, expansion).get(session.user ?? '');
+    if (!ring || !session.calls || this.#now() >= ring.at + session.calls.ring * 1000) return;
+    this.#ask({ t: 'call_get', kind, target, id }).catch(() => {});
+  }
+
+  /** Makes a request, and takes note of the record in its answer. @param {import('./machine-requests.js').Frame} frame */
+  async #ask(frame) {
+    const { driver } = this.#link;
+    const { message } = await driver.request(frame);
+    if (message) this.notice(toMessage(message, driver.session.user ?? ''));
+  }
+
   /** @param {import('../message.js').Message} message */
   notice(message) {
     if (!message.call) return;
 
     // A group call that does not ring can still have a seat that an earlier page has left behind.
-    const mayRing = !message.mine && this.#application.ringsFor(message);
+    const mayRing = (!message.mine || Boolean(message.call.ring)) && this.#application.ringsFor(message);
     if (mayRing || message.mine || message.call.ring) this.run({ type: 'record', message, mayRing });
   }
 
@@ -184,7 +203,7 @@ export class CallDriver {
       platform: this.#platform,
       report: (input) => this.run(input, call),
       newId: () => this.#link.driver.newId(),
-      request: (frame) => this.#link.driver.request(frame),
+      request: (frame) => this.#ask(frame),
       attach: (controls) => (this.current = this.#newest = controls),
     };
     const call = new Call(host, view);

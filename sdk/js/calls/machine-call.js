@@ -66,6 +66,8 @@ export class CallMachine {
   #setupDeadline = Infinity;
   /** @type {OwnSeat | null} only in a group call */
   #seat = null;
+  /** @type {string | null} the user who has rung this device */
+  #ringer = null;
   /** @type {string[]} the users whom a group call still rings */
   #ringing = [];
   /** @type {import('./machine-seat.js').Ending | null} */
@@ -91,7 +93,7 @@ export class CallMachine {
       record: record?.message ?? null,
       kind: invitation.kind,
       target: invitation.target,
-      caller: record && !record.isMine ? record.from : null,
+      caller: this.#ringer ?? (record && !record.isMine ? record.from : null),
       isVideo: record?.isVideo ?? invitation.video,
       isGroup,
       state: this.#state,
@@ -143,7 +145,8 @@ export class CallMachine {
     this.#tellEnd(now, 'crossed');
     this.record = record;
     this.phase = 'ringing';
-    record.isHandled = true;
+    this.#ringer = record.ringerOf(this.#context.user);
+    record.handle(this.#context.user);
   }
 
   /** @param {number} now @param {'inviting' | 'selecting' | 'answering' | 'joining'} phase */
@@ -157,7 +160,7 @@ export class CallMachine {
     const { record } = this;
     if (this.phase === 'ended') return;
 
-    this.#ringing = record && now < this.#ringDeadline ? record.ringing : [];
+    this.#ringing = record?.awaited.filter((user) => now < this.#ringDeadline(user)) ?? [];
     if (this.#seat) return this.#sit(now, this.#seat);
     if (record?.keys.end) return this.#endedByRecord(record.keys.end);
 
@@ -371,8 +374,9 @@ export class CallMachine {
     return this.phase === 'joining' ? this.cid : this.#seat?.id;
   }
 
-  get #ringDeadline() {
-    return (this.record?.time ?? Infinity) + this.#context.ringTime;
+  /** When the call stops ringing for a user. @param {string} user */
+  #ringDeadline(user) {
+    return (this.record?.rungAt(user) ?? Infinity) + this.#context.ringTime;
   }
 
   /** When `advance` has something to do, or Infinity. */
@@ -380,11 +384,11 @@ export class CallMachine {
     const { phase, party } = this;
     const { isLive } = this.#context;
     if (phase === 'ended') return Infinity;
-    if (phase === 'dialing' || phase === 'ringing') return this.#ringDeadline;
+    if (phase === 'dialing' || phase === 'ringing') return this.#ringDeadline(this.#context.user);
     if (phase !== 'seated') return this.#setupDeadline;
 
     if (!this.#seat) return Math.min(party.deadline(isLive), isLive ? party.pairs[0].channel.goneAt : Infinity);
-    const ringDeadline = this.#ringing.length > 0 ? this.#ringDeadline : Infinity;
-    return Math.min(party.deadline(isLive), this.#seat.deadline(), ringDeadline);
+    const ringDeadlines = this.#ringing.map((user) => this.#ringDeadline(user));
+    return Math.min(party.deadline(isLive), this.#seat.deadline(), ...ringDeadlines);
   }
 }

@@ -4,6 +4,8 @@
  * The node only adds keys to a record. So a copy from a node that is behind takes nothing away.
  */
 
+import { hasReacted } from './record.js';
+import { ringsOf } from './rings.js';
 import { foldSeats } from './seats.js';
 
 const ANSWER = 'answer:';
@@ -13,12 +15,14 @@ export class KnownRecord {
   keys = {};
   /** Whether the node has answered `call_get` in the current session. */
   isFresh = false;
-  /** Whether this device has rung for the call or has refused it. */
-  isHandled = false;
+  /** The time of the last ring for which this device has rung, or which it has refused. */
+  handledRing = -Infinity;
   /** Whether the application lets it ring. */
   mayRing = false;
   /** The seats of a group call, also ended ones, but none of erased users. @type {import('./seats.js').Seat[]} */
   seats = [];
+  /** The latest ring of each user in a group call. @type {ReturnType<typeof ringsOf>} */
+  #rings = new Map();
   /** The seats that this device has left. The record may not say so yet. @type {Set<string>} */
   leftSeats = new Set();
   /** When it was last the record of the current call. */
@@ -43,7 +47,10 @@ export class KnownRecord {
   /** @param {Record<string, string | null>} [expansion] */
   merge(expansion = {}) {
     for (const [key, value] of Object.entries(expansion)) this.keys[key] ??= value ?? undefined;
-    if (this.isGroup) this.seats = foldSeats(this.message, this.keys).seats.filter(({ user }) => user);
+    if (!this.isGroup) return;
+
+    this.seats = foldSeats(this.message, this.keys).seats.filter(({ user }) => user);
+    this.#rings = ringsOf(this.message, this.keys);
   }
 
   /** The devices that have answered, in the order in which this device has learnt of them. */
@@ -52,18 +59,34 @@ export class KnownRecord {
     return keys.map((key) => key.slice(ANSWER.length));
   }
 
-  /** The users whom a group call rings, and who have neither joined nor declined. */
-  get ringing() {
-    const hasJoined = (/** @type {string} */ user) => this.seats.some((seat) => seat.user === user);
-    return this.message.call?.ring?.filter((user) => !hasJoined(user) && !this.keys[`refusal:${user}`]) ?? [];
+  /** The users who have not reacted to their latest ring in a group call. */
+  get awaited() {
+    const open = [...this.#rings].filter(([user, ring]) => !hasReacted(user, ring, this.seats, this.keys));
+    return open.map(([user]) => user);
+  }
+
+  /** When the call last began to ring for a user. @param {string} user */
+  rungAt(user) {
+    return this.#rings.get(user)?.at ?? this.time;
+  }
+
+  /** The user who has rung this one last. @param {string} user */
+  ringerOf(user) {
+    const ring = this.#rings.get(user);
+    return this.seats.find(({ seat }) => seat === ring?.seat)?.user ?? this.from;
+  }
+
+  /** Notes that this device needs not ring for the user's latest ring. @param {string} user */
+  handle(user) {
+    this.handledRing = this.rungAt(user);
   }
 
   /** Whether no device of the user has taken care of the call. @param {{user: string, device: string}} self */
   waitsFor({ user, device }) {
-    if (this.isGroup) return this.ringing.includes(user);
+    if (this.isGroup) return this.awaited.includes(user);
 
     const { selected, refusal } = this.keys;
-    return !selected && !refusal && this.answers.every((other) => other === device);
+    return !this.isMine && !selected && !refusal && this.answers.every((other) => other === device);
   }
 
   /**

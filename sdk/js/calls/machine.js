@@ -162,7 +162,7 @@ export class Machine {
     const record = this.#learn(now, message);
     if (!record || this.#call) return;
 
-    record.isHandled = true;
+    record.handle(this.#context.user);
     this.#call = new CallMachine(this.#context, { kind: record.kind, target: record.target, video: record.isVideo });
     this.#call.record = record;
   }
@@ -228,7 +228,7 @@ export class Machine {
 
     record.isFresh = true;
     if (message) this.#learn(now, message);
-    else record.isHandled = true;
+    else record.handle(this.#context.user);
   }
 
   /** Without its record, a call cannot go on. @param {{kind: number, target: string, id: string}} message */
@@ -238,7 +238,7 @@ export class Machine {
 
   /** Does what a record demands of this device. @param {number} now @param {KnownRecord} record */
   #review(now, record) {
-    const { ringTime, requests } = this.#context;
+    const { user, ringTime, requests } = this.#context;
     const isCurrent = record === this.#call?.record;
 
     if (isCurrent || this.#isInvitation(now, record)) {
@@ -253,29 +253,31 @@ export class Machine {
       else this.#endIfAbandoned(now, record);
     }
 
-    const neededUntil = Math.max(record.time + ringTime, record.currentAt) + AFTER_RINGING;
+    const neededUntil = Math.max(record.rungAt(user) + ringTime, record.currentAt) + AFTER_RINGING;
     if (now >= neededUntil) this.#records.delete(messageKey(record));
   }
 
   /** Whether this device has yet to ring for it or refuse it. @param {number} now @param {KnownRecord} record */
   #isInvitation(now, record) {
-    const isOpen = !record.keys.end && now < record.time + this.#context.ringTime && record.waitsFor(this.#context);
-    return this.#mayRing && record.mayRing && isOpen && !record.isMine && !record.isHandled;
+    const rungAt = record.rungAt(this.#context.user);
+    const isOpen = !record.keys.end && now < rungAt + this.#context.ringTime && record.waitsFor(this.#context);
+    return this.#mayRing && record.mayRing && isOpen && rungAt > record.handledRing;
   }
 
   /** Declines the calls of a user that ring or wait. @param {number} now @param {string} user */
   #declineFrom(now, user) {
     const call = this.#call;
-    if (call?.phase === 'ringing' && call.record?.from === user) call.hangUp(now);
+    if (call?.phase === 'ringing' && call.view.caller === user) call.hangUp(now);
 
     for (const record of this.#records.values()) {
-      if (record.from === user && this.#isInvitation(now, record)) this.#refuse(now, record, 'declined');
+      const isFromUser = record.ringerOf(this.#context.user) === user;
+      if (isFromUser && this.#isInvitation(now, record)) this.#refuse(now, record, 'declined');
     }
   }
 
   /** @param {number} now @param {KnownRecord} record an invitation @param {'busy' | 'declined'} reason */
   #refuse(now, record, reason) {
-    record.isHandled = true;
+    record.handle(this.#context.user);
     // A group call does not show who is busy.
     if (record.isGroup && reason === 'busy') return;
     this.#context.requests.add(now, record.frame({ t: 'call_refuse', reason }));

@@ -5,6 +5,7 @@
  * Pure: time is an argument.
  */
 
+import { ringsOf } from './rings.js';
 import { capacityOf, foldSeats } from './seats.js';
 
 /**
@@ -41,11 +42,10 @@ export function readRecord(message, { user, now, ring = DEFAULT_RING }) {
   if (!call || message.recalled) return null;
 
   const age = now - message.time;
-  const rings = age < ring * 1000;
   const common = { isVideo: call.video, isOutgoing: message.from === user, isGroup: Boolean(call.ring) };
   if (!call.ring) {
     const seconds = Math.max(0, Math.round((Number(keys.ended) - Number(keys.began)) / 1000) || 0);
-    const outcome = seconds > 0 ? 'finished' : outcomeForCaller(keys, age, rings);
+    const outcome = seconds > 0 ? 'finished' : outcomeForCaller(keys, age, age < ring * 1000);
     const isUnanswered = !keys.selected && ['cancelled', 'busy', 'no_answer', 'failed'].includes(outcome);
     const isMissed = isUnanswered && !common.isOutgoing;
     const noSeats = { people: [], everybody: [], isFull: false, isRemoved: false };
@@ -53,23 +53,37 @@ export function readRecord(message, { user, now, ring = DEFAULT_RING }) {
   }
 
   const { seats, seconds } = foldSeats(message, keys);
-  const people = seats.filter((seat) => seat.user && !seat.end && age <= LONGEST_CALL).map((seat) => seat.user);
+  const occupants = seats.filter((seat) => !seat.end && age <= LONGEST_CALL).map((seat) => seat.user);
+  const people = occupants.filter(Boolean);
   const seated = new Set(seats.filter(({ end, left }) => !end || left !== undefined).map((seat) => seat.user));
   const everybody = [...seated].filter(Boolean);
-  const isRung = call.ring.some((rung) => rung === user && !seats.some((seat) => seat.user === user));
-  const hasDeclined = Boolean(keys[`refusal:${user}`]);
+  const rung = ringsOf(message, keys).get(user ?? '');
+  const isAwaited = rung && !hasReacted(user, rung, seats, keys);
 
   /** @returns {Outcome} */
   const outcome = () => {
-    if (people.length > 0) return isRung && rings && !hasDeclined ? 'ringing' : 'active';
-    if (isRung) return hasDeclined ? 'declined' : 'missed';
+    if (people.length > 0) return isAwaited && now - rung.at < ring * 1000 ? 'ringing' : 'active';
+    if (rung && !seats.some((seat) => seat.user === user)) return isAwaited ? 'missed' : 'declined';
     if (seated.size > 1) return 'finished';
     return keys.end === 'cancelled' ? 'cancelled' : 'no_answer';
   };
-  const isFull = people.length >= capacityOf(call);
+  const isFull = occupants.length >= capacityOf(call);
   const isRemoved = seats.some((seat) => seat.user === user && keys[`removed:${seat.seat}`]);
   const length = people.length > 0 ? 0 : seconds;
   return { ...common, people, everybody, isFull, isRemoved, outcome: outcome(), seconds: length };
+}
+
+/**
+ * Whether a user has declined a ring of a group call, or has had a seat since it began.
+ *
+ * @param {string | null} user
+ * @param {import('./rings.js').Ring} ring
+ * @param {import('./seats.js').Seat[]} seats
+ * @param {Record<string, string | undefined>} keys
+ */
+export function hasReacted(user, { at }, seats, keys) {
+  const hasSat = seats.some((seat) => seat.user === user && (!seat.end || (seat.left ?? seat.at) >= at));
+  return hasSat || Boolean(keys[`refusal:${at}:${user}`]);
 }
 
 /** @param {Record<string, string>} keys @param {number} age ms @param {boolean} rings @returns {Outcome} */

@@ -58,6 +58,32 @@ test('only the chosen members ring, the others can join, and the call outlasts i
   assert.equal((await done(world, ann.join())).code, 'call_over');
 });
 
+test('members are rung into a running call, also its caller, and again after they have declined or missed it', async () => {
+  const { world, ann, bo, cy, di } = await lesson({ seated: 2, members: 4 });
+  await world.pass(200_000);
+  ann.call.hangUp();
+  await world.pass(500);
+
+  await done(world, bo.call.ring(['ann', 'cy', 'di']));
+  assert.deepEqual(statuses(ann, cy, di), ['ringing', 'ringing', 'ringing']);
+  assert.deepEqual([bo.call.ringing, ann.call.peer, ann.call.isOutgoing], [['ann', 'cy', 'di'], 'bo', false]);
+  assert.equal((await done(world, cy.call.ring(['di']))).code, 'not_allowed');
+
+  cy.call.decline();
+  await done(world, ann.accept());
+  assertTogether(ann, bo);
+  assert.deepEqual(bo.call.ringing, ['di']);
+  await world.pass(60_000);
+  assert.deepEqual([bo.call.ringing, ...statuses(cy, di)], [[], 'declined', 'no_answer']);
+
+  await done(world, ann.call.ring(['cy', 'di']));
+  assert.deepEqual([...statuses(cy, di), cy.call.peer], ['ringing', 'ringing', 'ann']);
+  di.calls.declineFrom('ann');
+  await done(world, cy.accept());
+  assertTogether(ann, bo, cy);
+  assert.deepEqual([di.status, bo.call.ringing], ['declined', []]);
+});
+
 test('a group call rings only where the interface asks for it, and stops when the user or the call is gone', async () => {
   const world = new World();
   const [ann, bo, phone, old, cy] = ['ann-desk', 'bo-desk', 'bo-phone', 'bo-old', 'cy-desk'].map((name) =>

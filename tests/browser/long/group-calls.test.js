@@ -93,6 +93,32 @@ test('one member is rung, another joins, and people come and go', CHROMIUM_ONLY,
   await inspect(cy, 'group-call-record');
 });
 
+test('a member is rung into a running call, and again after a reload', CHROMIUM_ONLY, async () => {
+  const [ivy, jo] = await meet('Choir', { Ivy: SMALL_PHONE, Jo: DESK }, ['kit']);
+  const invite = async (from, name) => {
+    await button(from.page, 'Invite to the call').click();
+    await from.page.getByRole('checkbox', { name }).click();
+    await inspect(from, `group-call-invite-${name}`);
+    await from.page.locator('.call-start').click();
+  };
+  await button(ivy.page, 'Voice call').click();
+  await button(ivy.page, 'Start call').click();
+
+  await invite(ivy, 'Jo');
+  await shows(ivy, tile('jo', '[data-state="ringing"]'));
+  await inspect(ivy, 'group-call-invited');
+  await button(jo.page, 'Accept').click();
+  await plays(jo.page, '.call-sound');
+
+  await ivy.page.reload();
+  await lacks(jo, tile('ivy'));
+  await invite(jo, 'Ivy');
+  await ivy.page.locator('.call', { hasText: 'Choir' }).getByText('Jo is calling').waitFor();
+  await button(ivy.page, 'Accept').click();
+  await plays(ivy.page, '.call-sound');
+  for (const { page } of [ivy, jo]) await button(page, 'Hang up').click();
+});
+
 test('the caller rings at most as many as have a seat, or nobody', CHROMIUM_ONLY, async () => {
   const [di] = await meet('Club', { Di: SMALL_PHONE }, ['ed', 'flo', 'gus', 'hal']);
   const member = (id) => di.page.locator(`.call-ring .person[data-id="${id}"]`);

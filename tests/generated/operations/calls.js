@@ -82,6 +82,7 @@ async function groupCall(step, calling) {
     if (joined) seats.set(joined.seat, device);
   }
 
+  await asWriter(calling, { t: 'call_ring', id, seat: id, ring: [step.other().id] });
   for (const [seat, device] of seats)
     await asWriter(device, { t: 'call_signal', id, seat, to: random.pick([...seats.keys()]), data: { seat } });
   for (const [seat, device] of seats) {

@@ -33,7 +33,7 @@ const READS = {
 
 /** Each is the only entry point of its action, so there is nothing to compare. */
 const ALONE = {
-  frame: `call call_{answer,end,join,refuse,relay,remove,select,signal} group_create hosted_link mark_unread react
+  frame: `call call_{answer,end,join,refuse,relay,remove,ring,select,signal} group_create hosted_link mark_unread react
     report report_user`,
   console: 'reports.close',
   api: `group/{history/set,prepare} group/user/ban/whitelist/{add,rollback} message/{history/delete,online/broadcast}

@@ -42,6 +42,7 @@ export const SYMBOLS = {
 /**
  * @typedef {object} Handlers what the buttons need of the chat
  * @property {(video: boolean) => Promise<void>} accept
+ * @property {() => void} invite lets the user ring further members
  * @property {(e: unknown) => void} report gets the error of a click
  */
 

@@ -13,7 +13,7 @@ import { endingKey, errorKey, lostCameraKey } from '../../model/call-endings.js'
 import { decliners } from '../../model/call-members.js';
 import { titleKey } from '../../model/calls.js';
 import { keyOf } from '../../model/conversation.js';
-import { player } from '../media/player.js';
+import { stopPlayer } from '../media/players.js';
 import { adoptSheet } from '../sheets.js';
 import { toastInSight } from './corner.js';
 import { PHONE } from './icons.js';
@@ -100,12 +100,30 @@ export class CallView {
 
   /** Begins a group call. @param {{kind: number, target: string, video: boolean}} wanted */
   chooseAndStart(wanted) {
-    const { ui, sdk } = this.#page;
+    const { ui } = this.#page;
     if (this.#calls.current) return ui.toast(ui.t('call.error.in_call'));
 
-    const seats = sdk.callSettings?.seats?.[wanted.video ? 'video' : 'voice'] ?? 1;
-    const call = { key: keyOf(wanted.kind, wanted.target), isVideo: wanted.video, max: seats - 1 };
-    chooseWhomToRing(this.#page, call, (ring) => this.start({ ...wanted, ring }));
+    const call = { key: keyOf(wanted.kind, wanted.target), isVideo: wanted.video, max: this.#seats(wanted.video) - 1 };
+    chooseWhomToRing(ui, this.#page, call, (ring) => this.start({ ...wanted, ring }));
+  }
+
+  /** Rings further members into the user's group call. */
+  #invite() {
+    if (!this.#shown) return;
+    const { call, panel, removal } = this.#shown;
+    const { kind, target, isVideo, participants, ringing } = call;
+    const max = this.#seats(isVideo) - 1 - participants.length;
+    if (max <= 0) return panel.ui.toast(panel.ui.t('call.full'));
+
+    const present = [...participants.map(({ user }) => user ?? ''), ...ringing];
+    const ring = (/** @type {string[]} */ users) => call.ring(users).catch((e) => this.#report(e));
+    const dialog = chooseWhomToRing(panel.ui, this.#page, { key: keyOf(kind, target), isVideo, max, present }, ring);
+    removal.signal.addEventListener('abort', () => dialog.close());
+  }
+
+  /** The number of seats in a group call. @param {boolean} isVideo */
+  #seats(isVideo) {
+    return this.#page.sdk.callSettings?.seats?.[isVideo ? 'video' : 'voice'] ?? 1;
   }
 
   /** @param {import('../../../sdk/js/host/types.js').Message} record of a running group call */
@@ -228,6 +246,7 @@ export class CallView {
 
     const panel = new Panel(page.ui, call, {
       accept: (wantsVideo) => this.#accept(wantsVideo),
+      invite: () => this.#invite(),
       report: (e) => this.#report(e),
     });
     const removal = new AbortController();
@@ -296,7 +315,7 @@ export class CallView {
   #enter({ call, panel, removal }) {
     const page = this.#page;
     const { key } = page.store.conversation(call.kind, call.target);
-    player(page.ui).stop();
+    stopPlayer(page.ui);
     page.views.composer?.interruptRecording();
     keepScreenOn(removal.signal);
 

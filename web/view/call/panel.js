@@ -55,6 +55,7 @@ export class Panel {
   #element;
   #devices;
   #floating;
+  #invite;
   /** @type {Place | null} */
   #place = null;
   /** Whether the user wants the size `full`. A call that moves to the corner must not cover the site unasked. */
@@ -74,6 +75,7 @@ export class Panel {
     const changed = () => this.#redraw();
     this.#ui = ui;
     this.#call = call;
+    this.#invite = handlers.invite;
     this.#screen = new CallScreen(ui, call, handlers);
     this.#element = this.#screen.element;
     this.#devices = new DeviceChoice(ui, call, this.#element, { changed, report: handlers.report });
@@ -225,6 +227,14 @@ export class Panel {
       unread: this.coversChat ? this.#values?.unread : 0,
       run: () => this.#resize(!isFull),
     };
-    return [resize, this.#floating.control(isFull), this.#devices.control(isFull)];
+    const invite = {
+      name: 'invite',
+      label: 'call.invite',
+      symbol: /** @type {const} */ ('invite'),
+      // The window above other pages has no room for a list.
+      isShown: isFull && this.#call.isGroup && this.#call.seat !== null && this.#place !== 'window',
+      run: this.#invite,
+    };
+    return [resize, invite, this.#floating.control(isFull), this.#devices.control(isFull)];
   }
 }

@@ -1,5 +1,5 @@
 /**
- * The dialog in which the caller of a group chooses whom to ring.
+ * The dialog in which a user chooses whom a group call rings.
  */
 
 import { ringable } from '../../model/call-members.js';
@@ -14,12 +14,13 @@ const LISTED = 50;
 /**
  * @param {import('../../chat/assembly.js').Needs<'store' | 'groups'>} page
  * @param {string} key
+ * @param {string[]} present are left out
  * @returns {import('../people-picker.js').PeopleSource}
  */
-function membersOf({ store: { people }, groups }, key) {
+function membersOf({ store: { people }, groups }, key, present) {
   let hasMore = false;
   const listed = (/** @type {string} */ text) => {
-    const found = ringable(people, key, text);
+    const found = ringable(people, key, text).filter(({ id }) => !present.includes(id));
     hasMore = found.length > LISTED || people.group(key)?.more === true;
     return found.slice(0, LISTED);
   };
@@ -41,24 +42,30 @@ function membersOf({ store: { people }, groups }, key) {
 }
 
 /**
- * @param {import('../../chat/assembly.js').Needs<'ui' | 'store' | 'groups'>} page
- * @param {{key: string, isVideo: boolean, max: number}} call `max`: how many can be rung
- * @param {(users: string[]) => void} start
+ * @param {import('../ui.js').Ui} ui
+ * @param {import('../../chat/assembly.js').Needs<'store' | 'groups'>} page
+ * @param {{key: string, isVideo: boolean, max: number, present?: string[]}} call `max`: how many can be rung. `present`:
+ *   the users who are in it or are being rung, if it runs already
+ * @param {(users: string[]) => void} ring
  */
-export function chooseWhomToRing(page, { key, isVideo, max }, start) {
-  const { ui } = page;
+export function chooseWhomToRing(ui, page, { key, isVideo, max, present }, ring) {
   const { t } = ui;
+  const onclick = () => {
+    opened.close();
+    ring(picker.chosen.map(({ id }) => id));
+  };
+  const label = t(present ? 'call.invite' : 'call.start');
+  const submit = h('button', { type: 'button', class: 'button primary call-start', onclick }, label);
+
   const count = h('span', { class: 'call-ring-count', role: 'status' });
-  const change = (/** @type {unknown[]} */ chosen) => setText(count, t('call.ring.count', { n: chosen.length, max }));
-  const source = membersOf(page, key);
+  const change = (/** @type {unknown[]} */ chosen) => {
+    setText(count, t('call.ring.count', { n: chosen.length, max }));
+    submit.disabled = present !== undefined && chosen.length === 0;
+  };
+  const source = membersOf(page, key, present ?? []);
   const picker = new PeoplePicker(ui, { source, label: t('list.search'), several: true, max, change });
   change([]);
 
-  const onclick = () => {
-    opened.close();
-    start(picker.chosen.map(({ id }) => id));
-  };
-  const submit = h('button', { type: 'button', class: 'button primary call-start', onclick }, t('call.start'));
   const opened = dialog(
     ui,
     'picker-dialog call-ring',
@@ -69,4 +76,5 @@ export function chooseWhomToRing(page, { key, isVideo, max }, start) {
   );
   // On a touch screen, the keyboard would cover the members.
   if (matchMedia('(pointer: fine)').matches) picker.input.focus();
+  return opened;
 }

@@ -3,6 +3,7 @@
  */
 
 import { playable } from './codec.js';
+import { players } from './players.js';
 import { audioType, fromBase64 } from '../sniff.js';
 
 /** @typedef {import('../ui.js').Ui} Ui */
@@ -143,12 +144,9 @@ class Player extends EventTarget {
   }
 }
 
-/** By the frame of their chat. @type {WeakMap<HTMLElement, Player>} */
-const players = new WeakMap();
-
 /** The only player of a chat. @param {Ui} ui */
 export function player(ui) {
-  const instance = players.get(ui.frame) ?? new Player(ui);
+  const instance = /** @type {Player | undefined} */ (players.get(ui.frame)) ?? new Player(ui);
   players.set(ui.frame, instance);
   return instance;
 }

@@ -4,9 +4,9 @@
 //! earlier joins count.
 
 use super::{
-    RING, Reason, Refusal, SeatId,
-    record::{Call, Change, Exit, Join, LEFT_PREFIX, Leave, Millis, REFUSAL_PREFIX},
-    rules::{Asker, Decision, MAX_AGE_FOR_ANSWER, MAX_AGE_FOR_RELAY, NOT_IN_CALL, UNKNOWN_SEAT},
+    RING, Reason, SeatId,
+    record::{Call, Change, Exit, Join, LEFT_PREFIX, Leave, Millis},
+    rules::{Asker, Decision, MAX_AGE_FOR_RELAY, NOT_IN_CALL, UNKNOWN_SEAT},
     seats::{Seats, capacity},
 };
 use crate::{model::Timestamp, refused::Refused};
@@ -54,38 +54,12 @@ impl Call {
         Ok(Decision::Admit(id, Some(Change::join(id, &join, first, connects))))
     }
 
-    fn refusal_for(&self, exit: Exit) -> Refused {
+    pub(super) fn refusal_for(&self, exit: Exit) -> Refused {
         match exit {
             Exit::Full => Refused::Full { what: "people in this call", max: capacity(self.mark.video) },
             Exit::Removed => Refused::NotAllowed("a moderator has removed the user from this call"),
             Exit::Hangup | Exit::Failed | Exit::Lost | Exit::Elsewhere | Exit::Over => Refused::CallOver,
         }
-    }
-
-    /// A refusal counts only while the call rings for its user. `busy` would tell all members that the user
-    /// is online.
-    pub(super) fn decline(
-        &self,
-        seats: &Seats,
-        asker: Asker<'_>,
-        refusal: Refusal,
-        now: Timestamp,
-    ) -> Result<Decision, Refused> {
-        if !self.mark.rung().iter().any(|rung| **rung == *asker.user) {
-            return Err(Refused::NotAllowed("only a user who is rung refuses a group call"));
-        }
-
-        let is_late = seats.is_over() || now.since(self.dialled) > MAX_AGE_FOR_ANSWER;
-        if is_late || refusal == Refusal::Busy || self.has_reacted(seats, asker.user) {
-            return Ok(Decision::Confirm);
-        }
-        Ok(Decision::Write(Change::refusal_by(asker.user)))
-    }
-
-    /// Whether a user has joined or declined.
-    pub(super) fn has_reacted(&self, seats: &Seats, user: &str) -> bool {
-        let has_joined = seats.all().any(|seat| *seat.user == *user);
-        has_joined || self.with_prefix(REFUSAL_PREFIX).any(|(refusing, _)| refusing == user)
     }
 
     pub(super) fn leave(

@@ -16,6 +16,7 @@
 //! | `seats` | which seats count |
 //! | `rules` | [`Call::decide`], and what a seat may do |
 //! | `pair`, `group` | how devices get and leave seats |
+//! | `rings` | whom a group call rings |
 //! | `expiry` | what the silence of a device means |
 //! | `summary` | what has come of a call |
 //! | `invitations` | how often a user may ring another one |
@@ -27,6 +28,7 @@ mod group;
 mod invitations;
 mod pair;
 mod record;
+mod rings;
 mod rules;
 mod seats;
 mod summary;
@@ -36,6 +38,7 @@ mod tests;
 pub(crate) use expiry::{Check, Hearing, Liveness};
 pub(crate) use invitations::Invitations;
 pub use record::{Call, Change, Exit, is_end, is_first_end};
+pub use rings::Ring;
 pub use rules::{Asker, Decision};
 pub use seats::{Seat, Seats, VIDEO_SEATS, VOICE_SEATS, capacity};
 pub use summary::{Outcome, Summary};
@@ -80,6 +83,8 @@ pub enum Step {
     Select(DeviceId),
     /// Take a seat in a group call.
     Join,
+    /// Ring the users with these ids into a group call.
+    Ring(Vec<Arc<str>>),
     /// Leave the call.
     End {
         /// Why.
@@ -108,6 +113,7 @@ impl Step {
             Self::Answer
             | Self::Select(_)
             | Self::Join
+            | Self::Ring(_)
             | Self::Relay
             | Self::Signal(..)
             | Self::KeepAlive => true,
@@ -123,6 +129,7 @@ impl Step {
             Self::Answer
             | Self::Select(_)
             | Self::Join
+            | Self::Ring(_)
             | Self::Relay
             | Self::Signal(..)
             | Self::KeepAlive => Err(Refused::CallOver),

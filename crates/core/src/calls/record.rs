@@ -9,13 +9,14 @@
 //! | `taken:SEAT` | that [`Join`] without its user | a group |
 //! | `left:SEAT` | a [`Leave`] as JSON | a group |
 //! | `removed:SEAT` | the time | a group |
-//! | `refusal:USER` | `declined` | a group |
+//! | `ring:TIME:USER` | the seat that has rung the user into the running call | a group |
+//! | `refusal:TIME:USER` | `declined`. The time is that of the user's [`Ring`] | a group |
 //! | `end`, `ended` | a [`Reason`], and the time | both |
 //!
-//! Answers, refusals and `seat:` keys are their user's data, which an erasure deletes. All other keys are
-//! written in the name of the record's sender, so the course of a call lasts as long as its record.
+//! Answers, rings, refusals and `seat:` keys are their user's data, which an erasure deletes. All other keys
+//! are written in the name of the record's sender, so the course of a call lasts as long as its record.
 
-use super::{Reason, Refusal, SeatId};
+use super::{Reason, Refusal, Ring, SeatId};
 use crate::{
     log::{Amend, Amended, Item, ItemId, Keys},
     model::{CallMark, DeviceId, Kind, Message, MessageId, Timestamp},
@@ -31,12 +32,12 @@ pub(super) const SEAT_PREFIX: &str = "seat:";
 pub(super) const TAKEN_PREFIX: &str = "taken:";
 pub(super) const LEFT_PREFIX: &str = "left:";
 pub(super) const REMOVED_PREFIX: &str = "removed:";
-pub(super) const REFUSAL_PREFIX: &str = "refusal:";
+pub(super) const RING_PREFIX: &str = "ring:";
 pub(super) const END: &str = "end";
 pub(super) const ENDED: &str = "ended";
 
 /// A time in a record: milliseconds since 1970.
-pub(super) type Millis = u64;
+pub type Millis = u64;
 
 /// A call, as far as this node knows it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -142,8 +143,12 @@ impl Change {
             .set_json(&format!("{TAKEN_PREFIX}{seat}"), &nameless)
     }
 
-    pub(super) fn refusal_by(user: &str) -> Self {
-        Self::default().set(&format!("{REFUSAL_PREFIX}{user}"), Reason::Declined.word())
+    pub(crate) fn ring(Ring { user, at, from }: &Ring) -> Self {
+        Self::default().set(&format!("{RING_PREFIX}{at}:{user}"), &from.to_string())
+    }
+
+    pub(super) fn refusal_of(ring: &Ring) -> Self {
+        Self::default().set(&refusal_key(ring), Reason::Declined.word())
     }
 
     pub(super) fn removal(seat: SeatId, at: Millis) -> Self {
@@ -209,6 +214,10 @@ impl Call {
         let keys = self.state.expansion.iter();
         keys.filter_map(move |(key, (value, _))| Some((key.strip_prefix(prefix)?, &**value)))
     }
+}
+
+pub(super) fn refusal_key(Ring { user, at, .. }: &Ring) -> String {
+    format!("{REFUSAL}:{at}:{user}")
 }
 
 /// Whether an item is an amendment with which a node has ended a call.

@@ -1,11 +1,11 @@
 //! Decides on the steps of devices. Once a device has a seat, the rules are the same for all calls. How it
-//! gets and leaves one is in `pair` and `group`.
+//! gets and leaves one is in `pair`, `group` and `rings`.
 //!
 //! A step that has already had its effect writes nothing. So each step can be repeated, and a record has few
 //! amendments.
 
 use super::{
-    RING, SeatId, Step,
+    RING, Ring, SeatId, Step,
     record::{Call, Change},
     seats::{Seat, Seats},
 };
@@ -18,7 +18,7 @@ use std::time::Duration;
 
 /// An answer at the last ring needs time to arrive.
 pub(super) const MAX_AGE_FOR_ANSWER: Duration = RING.saturating_add(Duration::from_secs(5));
-/// A call must not give out credentials for ever.
+/// After this time, a call gives out neither seats nor credentials, and counts as over even without an end.
 pub(super) const MAX_AGE_FOR_RELAY: Duration = HOUR.saturating_mul(12);
 
 pub(super) const NOT_IN_CALL: Refused = Refused::NotAllowed("this device does not take part in the call");
@@ -46,6 +46,8 @@ pub enum Decision {
     Write(Change),
     /// It answers with this seat and the record. It writes the change first, unless the seat is taken already.
     Admit(SeatId, Option<Change>),
+    /// It writes these rings, unless the two users cannot talk, and answers with the record.
+    Ring(Vec<Ring>),
     /// It gives this seat credentials for the relay.
     GrantRelay(SeatId),
     /// It passes on a signal.
@@ -90,13 +92,14 @@ impl Call {
             Step::Answer | Step::Select(_) if is_group => {
                 Err(Refused::NotAllowed("a group call is joined with call_join"))
             }
-            Step::Join | Step::Remove(_) | Step::KeepAlive if !is_group => {
+            Step::Join | Step::Ring(_) | Step::Remove(_) | Step::KeepAlive if !is_group => {
                 Err(Refused::NotAllowed("only a group call has this request"))
             }
 
             Step::Answer => self.answer(asker, now),
             Step::Select(answering) => self.select(asker, answering, now),
             Step::Join => self.join(seats, asker, now),
+            Step::Ring(users) => self.ring(seats, self.own_seat(seats, asker)?, users, now),
             Step::Remove(seat) => self.remove(seats, *seat, now),
             Step::Refuse(refusal) if is_group => self.decline(seats, asker, *refusal, now),
             Step::Refuse(refusal) => self.refuse(asker, *refusal, now),

@@ -4,8 +4,10 @@
 use super::{
     Reason,
     record::{Call, END, Millis},
+    rules::MAX_AGE_FOR_RELAY,
     seats::Seats,
 };
+use crate::model::Timestamp;
 use std::{ops::Range, sync::Arc};
 
 /// The state of a call, as its caller sees it.
@@ -53,39 +55,42 @@ impl Call {
     #[must_use]
     pub fn summary(&self) -> Summary {
         let seats = self.seats();
-        let rung = self.mark.rung().iter().chain(&self.callee);
         let outcome = self.outcome(&seats);
-        Summary {
-            outcome,
-            people: if matches!(outcome, Outcome::Active | Outcome::Finished) {
-                people(&seats)
-            } else {
-                Vec::new()
-            },
-            missed: rung.filter(|user| self.is_awaited(&seats, user)).cloned().collect(),
-            seconds: length(&seats),
-        }
+        let was_connected = matches!(outcome, Outcome::Active | Outcome::Finished);
+        let people = if was_connected { people(&seats) } else { Vec::new() };
+
+        let rung = self.rings().into_keys().chain(self.callee.clone());
+        let is_absent = |user: &Arc<str>| !people.iter().any(|(present, _)| present == user);
+        let missed = rung.filter(|user| is_absent(user) && self.awaits(user)).collect();
+        Summary { outcome, people, missed, seconds: length(&seats) }
     }
 
     /// Whether it rings for the user with this id, or that user has missed it.
     #[must_use]
     pub fn awaits(&self, user: &str) -> bool {
-        let is_rung = if self.mark.is_group() {
-            self.mark.rung().iter().any(|rung| **rung == *user)
-        } else {
-            self.callee.as_ref().map_or(*user != *self.caller, |callee| **callee == *user)
-        };
-        is_rung && self.is_awaited(&self.seats(), user)
+        if self.mark.is_group() {
+            return self.rings().get(user).is_some_and(|ring| !self.has_reacted(&self.seats(), ring));
+        }
+
+        let is_callee = self.callee.as_ref().map_or(*user != *self.caller, |callee| **callee == *user);
+        let seats = self.seats();
+        let is_settled =
+            matches!(self.outcome(&seats), Outcome::Unconnected(Reason::Declined | Reason::Crossed));
+        is_callee && !is_settled && !seats.was_connected()
     }
 
-    /// [`Self::awaits`], for a user who is rung.
-    fn is_awaited(&self, seats: &Seats, user: &str) -> bool {
-        if self.mark.is_group() {
-            return !self.has_reacted(seats, user);
-        }
-        let is_settled =
-            matches!(self.outcome(seats), Outcome::Unconnected(Reason::Declined | Reason::Crossed));
-        !is_settled && !seats.was_connected()
+    /// Like [`Self::summary`], but a call that is too old to go on is over. A record lacks its end if all of
+    /// its nodes have restarted, or if release 0.6 has written it.
+    #[must_use]
+    pub fn summary_at(&self, now: Timestamp) -> Summary {
+        let summary = self.summary();
+        let outcome = match summary.outcome {
+            outcome if now.since(self.dialled) <= MAX_AGE_FOR_RELAY => outcome,
+            Outcome::Ringing => Outcome::Unconnected(Reason::NoAnswer),
+            Outcome::Active => Outcome::Finished,
+            over @ (Outcome::Finished | Outcome::Unconnected(_)) => over,
+        };
+        Summary { outcome, ..summary }
     }
 
     fn outcome(&self, seats: &Seats) -> Outcome {

@@ -56,7 +56,7 @@ pub enum Extra {
     Presence(Arc<Rights>),
     /// For [`Call::is_crossed`].
     Crossing,
-    /// For the [`FoundCall::peers`] of a new group call, which is to ring the users with these ids.
+    /// For the [`FoundCall::peers`] of a group call that is to ring the users with these ids.
     Ring(Vec<Arc<str>>),
     /// For the [`FoundCall::peers`] of a signal to this seat of a group call.
     Receiver(SeatId),
@@ -69,7 +69,7 @@ pub struct FoundCall {
     pub message: Option<Arc<Item>>,
     /// The call, if the message is the record of a group call, or of one of the user's calls for two.
     pub call: Option<Call>,
-    /// The other user of a call for two, the users whom a new group call rings, or the receiver of a signal in
+    /// The other user of a call for two, the users whom a group call is to ring, or the receiver of a signal in
     /// a group call. The rules of sending apply in addition.
     pub peers: Peers,
     /// Whether the user may see the presence of the other one.
@@ -92,7 +92,7 @@ impl CallQuery {
             None => None,
         };
         let (peers, is_history_open) = match call.as_ref().filter(|call| call.mark.is_group()) {
-            Some(call) => (self.receiver(view, call)?, self.has_open_history(view)?),
+            Some(call) => (self.peers_in_group_call(view, call)?, self.has_open_history(view)?),
             None => (self.peer(view, Some(&item))?.map(|peer| vec![peer]), false),
         };
 
@@ -256,8 +256,8 @@ pub fn call_of(view: View<'_>, message: &Message) -> Result<Option<Call>> {
 }
 
 /// What has come of a call of this app, without the users who were erased since.
-pub fn summary(view: View<'_>, app: &str, call: &Call) -> Result<Summary> {
-    let mut summary = call.summary();
+pub fn summary(view: View<'_>, app: &str, call: &Call, now: Timestamp) -> Result<Summary> {
+    let mut summary = call.summary_at(now);
 
     let mut erased: Vec<Arc<str>> = Vec::new();
     for user in summary.people.iter().map(|(user, _)| user).chain(&summary.missed) {

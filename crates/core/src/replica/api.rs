@@ -526,6 +526,8 @@ pub enum CallAnswer {
         /// See [`calls::Change::connects`].
         connects: bool,
     },
+    /// The record with its amendments, and with the rings that were added.
+    Rung(Arc<Item>),
     /// The device may use the relay.
     MayRelay {
         /// Its seat.

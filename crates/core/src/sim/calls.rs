@@ -67,6 +67,10 @@ impl World {
             2 => Step::Signal((record.kind == Kind::Group).then_some(id), Content::empty()),
             3 => Step::Get,
             4 if record.kind == Kind::Group => Step::Remove(MessageId(self.rng.below(8) as u128)),
+            5 if record.kind == Kind::Group => {
+                let other = self.rng.below(self.devices.len());
+                Step::Ring(vec![self.devices[other].user.id().into()])
+            }
             _ if record.kind == Kind::Group => Step::Join,
             _ if record.from == user => Step::Select(format!("{}-0", record.to).into()),
             _ => Step::Answer,
@@ -119,8 +123,8 @@ fn some_run_writes(prefix: &str) -> bool {
 }
 
 #[test]
-fn some_calls_get_as_far_as_a_selection_a_join_and_a_leave() {
-    for prefix in ["selected", "seat:", "left:"] {
+fn some_calls_get_as_far_as_a_selection_a_join_a_leave_and_a_ring() {
+    for prefix in ["selected", "seat:", "left:", "ring:"] {
         assert!(some_run_writes(prefix), "{prefix}");
     }
 }

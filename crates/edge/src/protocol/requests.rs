@@ -345,6 +345,7 @@ fn request(t: &str, frame: &Fields<'_>, max_content: usize) -> Result<ClientRequ
         "call_refuse" => call(frame, Step::Refuse(frame.get("reason")?))?,
         "call_select" => call(frame, Step::Select(device(frame)?))?,
         "call_join" => call(frame, Step::Join)?,
+        "call_ring" => call(frame, Step::Ring(frame.get("ring")?))?,
         "call_remove" => {
             moderate(frame, Moderation::Unseat(required(frame, "id")?, required(frame, "seat")?))?
         }

@@ -19,7 +19,7 @@ use crate::{
     },
 };
 use hongyan_core::{
-    calls::{self, Invitation, Route, Step},
+    calls::{self, Route, Step},
     model::{MessageId, check_id},
     replica::{Refused, Request},
     rights::{Action, Rights},
@@ -30,7 +30,9 @@ impl Topic for CallRequest {
     fn allows(&self, rights: &Rights) -> Result<(), Refused> {
         match self {
             Self::Dial(invitation) => all(rights, &[Action::Call, write(&invitation.conversation)]),
-            Self::Step(conversation, _, _, Step::Join) => all(rights, &[Action::Call, write(conversation)]),
+            Self::Step(conversation, _, _, Step::Join | Step::Ring(_)) => {
+                all(rights, &[Action::Call, write(conversation)])
+            }
             Self::Step(conversation, ..) => {
                 rights.check(Action::Call).and_then(|()| may_read(rights, conversation))
             }
@@ -48,6 +50,7 @@ impl Topic for CallRequest {
                     Price::rate(Price::items(1).cost).despite_backlog()
                 }
                 Step::Join => Price::items(1).seen(),
+                Step::Ring(users) => Price::items(users.len().max(1)).seen(),
                 Step::Remove(_) => Price::items(1),
                 Step::Signal(to, data) => {
                     limited(CallCost::Signal(Receiver { call: *id, seat: *to }, data.json().len()))
@@ -71,15 +74,19 @@ impl Topic for CallRequest {
         match self {
             Self::Dial(invitation) => {
                 check_route(session)?;
-                check_ring(session, &invitation)?;
+                check_ring(session, invitation.ring.as_deref().unwrap_or_default(), invitation.video)?;
                 let relays = session.relays_for(MessageId::of(&session.client.user, invitation.cid));
                 Ok(Some(Request::Dial(invitation.record(device, relays))))
             }
             Self::Step(conversation, id, mut seat, step) => {
-                match step {
+                match &step {
                     // A call that runs while calls are turned off still gets its end.
                     Step::End { .. } | Step::Remove(_) | Step::Expire => {}
                     Step::Answer | Step::Join | Step::Relay => check_route(session)?,
+                    Step::Ring(users) => {
+                        check_route(session)?;
+                        check_ring(session, users, false)?;
+                    }
                     Step::Get | Step::Refuse(_) | Step::Select(_) | Step::Signal(..) | Step::KeepAlive => {
                         check_enabled(session)?;
                     }
@@ -95,9 +102,8 @@ impl Topic for CallRequest {
 }
 
 /// Checks that a group call has a seat for each user whom it rings.
-fn check_ring(session: &Session, invitation: &Invitation) -> Result<()> {
-    let Some(ring) = &invitation.ring else { return Ok(()) };
-    let max = calls::capacity(invitation.video) - 1;
+fn check_ring(session: &Session, ring: &[Arc<str>], is_video: bool) -> Result<()> {
+    let max = calls::capacity(is_video) - 1;
     if ring.len() > max {
         return Err(ClientError::field("ring", format!("has more than {max} users")));
     }

@@ -5,18 +5,18 @@
 //! a crash.
 //!
 //! A group call concerns only the members whom it rings. So it replaces no other notification, and no message of
-//! the group replaces it.
+//! the group replaces it. A member who is rung into a running call is notified by the reader of the log.
 
 use super::{
     Push,
-    author::{Recipients, Subject},
+    author::{MAX_AGE, Recipients, Subject},
     backlog::Task,
     notification::{CallKind, Digest},
     queue::Job,
     recent::RecentMap,
 };
 use hongyan_core::{
-    calls::Call,
+    calls::{Call, Ring},
     log::Item,
     model::{ConversationId, Flags, Message, MessageId, Timestamp, UserId},
     read::{self, View},
@@ -91,6 +91,24 @@ pub(super) fn stored(
     Ok(read::calls::call_of(view, message)?.map(|call| (call, record)))
 }
 
+/// The user whom `item` rings into a running call. The notification is that of the record, as if the user of the
+/// ringing seat had just sent it.
+fn rung_later(view: View<'_>, item: &Item, ring: &Ring) -> Result<Option<Recipients>, StoreError> {
+    let about = item.concerned();
+    let Some((call, record)) = stored(view, about.conversation, about.message)? else { return Ok(None) };
+
+    let recipients = || {
+        let mut digest = Digest::of(&record)?;
+        let kind = CallKind::of(&digest.message)?;
+        let user = digest.message.from.sibling(&ring.user).ok()?;
+        digest.message.from = user.sibling(&call.seats().get(ring.from)?.user).ok()?;
+        digest.message.at = item.at();
+        digest.item = item.id;
+        Some(Recipients { subject: Subject::GroupCall(Arc::new(digest), kind), users: vec![user] })
+    };
+    Ok(recipients())
+}
+
 /// Gives the notifications of a group call a tag that differs from that of the group's messages.
 pub(super) fn with_own_tag(mut jobs: Vec<Job>) -> Vec<Job> {
     for job in &mut jobs {
@@ -126,6 +144,20 @@ impl Push {
         let rung = ids.iter().filter_map(|id| record.message.from.sibling(id).ok());
         let users = rung.filter(|user| self.registered.may_have(UserId::of(user))).collect();
         Some(Recipients { subject: Subject::GroupCall(Arc::new(record), kind), users })
+    }
+
+    /// Notifies the users whom these items of the reader ring into running calls.
+    pub(super) async fn ring_later(self: &Arc<Self>, items: &[Arc<Item>]) {
+        let now = self.hub.now();
+        for item in items.iter().filter(|item| now.since(item.at()) < MAX_AGE) {
+            let is_wanted = self.registered.may_have(item.concerned().user);
+            let Some(ring) = Ring::of(item).filter(|_| is_wanted) else { continue };
+
+            let item = item.clone();
+            if let Ok(Some(recipients)) = self.hub.read(move |view| rung_later(view, &item, &ring)).await {
+                self.start_handover(vec![recipients]).await;
+            }
+        }
     }
 
     async fn hand_over_record(self: &Arc<Self>, record: &Item) {

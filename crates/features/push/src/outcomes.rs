@@ -146,15 +146,16 @@ impl Health {
 #[derive(Default)]
 pub(super) struct Outcomes {
     latest: Mutex<RecentMap<UserId, VecDeque<Recent>, USERS>>,
-    notified: Mutex<RecentMap<(u64, MessageId), bool, REMEMBERED_NOTIFICATIONS>>,
+    notified: Mutex<RecentMap<(u64, MessageId, Option<Timestamp>), bool, REMEMBERED_NOTIFICATIONS>>,
     /// In the order of [`Service::ALL`].
     pub health: Mutex<[Health; 4]>,
 }
 
 impl Outcomes {
-    /// Notes that a user is notified of a message. Returns whether this is the first time.
-    pub fn mark_notified(&self, user: &UserKey, message: MessageId) -> bool {
-        let key = (UserId::of(user).short(), message);
+    /// Notes that a user is notified of a message. Returns whether this is the first time. A group call can
+    /// ring a user several times.
+    pub fn mark_notified(&self, user: &UserKey, what: &Notification) -> bool {
+        let key = (UserId::of(user).short(), what.id, what.call.map(|_| what.at));
         !std::mem::replace(self.notified.lock().entry(key), true)
     }
 }

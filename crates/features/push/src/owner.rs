@@ -167,7 +167,7 @@ impl Push {
 
             // A hand-over can be repeated, and a message can be in the log twice.
             let Some(first) = jobs.first() else { continue };
-            if !self.outcomes.mark_notified(&user, first.notification.id) {
+            if !self.outcomes.mark_notified(&user, &first.notification) {
                 continue;
             }
 
@@ -314,8 +314,9 @@ impl Push {
             return Ok(Err(Outcome::Read));
         };
 
-        // This node can lack the record, which has just been written.
-        let state = if call.is_some() { calls::stored(view, id, digest.id)? } else { None };
+        // This node can lack the record or the ring, which has just been written.
+        let has_call = call.is_some() && view.end.vector.covers(digest.item);
+        let state = if has_call { calls::stored(view, id, digest.id)? } else { None };
         if state.as_ref().is_some_and(|(state, _)| !state.awaits(user.id())) {
             return Ok(Err(Outcome::Read));
         }

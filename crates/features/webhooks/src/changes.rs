@@ -223,7 +223,7 @@ impl Change {
             }
             Action::CallEnd { message, end } => {
                 let Some(record) = message.read(view, app)? else { return Ok(None) };
-                let Some(mut entry) = calls::ended(view, &record, *end)? else { return Ok(None) };
+                let Some(mut entry) = calls::ended(view, &record, *end, self.at)? else { return Ok(None) };
                 entry["message"] = message.json();
                 entry
             }

@@ -82,7 +82,7 @@ fn entry(
         "time": now.millis(),
     });
     hongyan_plain::add_to(&mut entry["message"], message, &content);
-    if let Some(call) = calls::fields(view, message)? {
+    if let Some(call) = calls::fields(view, message, now)? {
         entry["message"]["call"] = call;
     }
     if let Some(subject) =

@@ -138,7 +138,7 @@ impl Driver {
                     self.metrics.calls_ended.with_label_values(&[reason.word()]).inc();
                 }
             }
-            CallAnswer::Record(_) | CallAnswer::MayRelay { .. } => {}
+            CallAnswer::Record(_) | CallAnswer::Rung(_) | CallAnswer::MayRelay { .. } => {}
         }
     }
 

@@ -35,7 +35,7 @@ export const NEED_SESSION = [
   ...['hello', 'ping', 'visibility', 'watch', 'piece'],
   ...['room_join', 'room_leave', 'room_info', 'room_set'],
   ...['call', 'call_get', 'call_answer', 'call_refuse', 'call_select', 'call_join'],
-  ...['call_end', 'call_relay', 'call_signal'],
+  ...['call_ring', 'call_end', 'call_relay', 'call_signal'],
 ];
 
 // prettier-ignore
@@ -124,6 +124,7 @@ export const requests = ({ own, others, discussion, request, cursor, subscriptio
   ['calls + groups',    { t: 'call', ...CLUB, id: newId() }, NO_CALL],
   ['calls + groups',    { t: 'call', ...CLUB, id: newId(), ring: ['bo'] }],
   ['calls + groups',    { t: 'call_join', ...others.group, seat: newId() }, NO_CALL],
+  ['calls + groups',    { t: 'call_ring', ...others.group, seat: newId(), ring: ['bo'] }, NO_CALL],
   ['groups',            { t: 'call_remove', ...others.group, seat: newId() }, NO_CALL],
   ['calls',             { t: 'call_get', ...others.private }, NO_CALL],
   ['calls',             { t: 'call_answer', ...others.private }, NO_CALL],

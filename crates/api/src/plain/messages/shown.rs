@@ -106,13 +106,14 @@ async fn calls(context: &Context, items: &[Arc<Item>]) -> Result<BTreeMap<ItemId
         return Ok(BTreeMap::new());
     }
 
+    let now = context.hub.now();
     let read = context.hub.read(move |view| {
         let mut calls = BTreeMap::new();
         for record in records {
             if let Some(message) = record.message()
                 && let Some(call) = call_of(view, message)?
             {
-                let summary = summary(view, message.from.app(), &call)?;
+                let summary = summary(view, message.from.app(), &call, now)?;
                 calls.insert(record.id, hongyan_plain::call_fields(&call.mark, &summary));
             }
         }

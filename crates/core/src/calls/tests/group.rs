@@ -4,11 +4,12 @@ use super::{CONFIRMED, OVER, dialled};
 use crate::{
     calls::{
         group::{MAX_JOINS, MAX_JOINS_PER_USER},
+        rings::MAX_RINGS,
         *,
     },
     log::Keys,
     model::Timestamp,
-    time::SECOND,
+    time::{HOUR, SECOND},
 };
 use proptest::prelude::*;
 use serde_json::{Value, json};
@@ -35,6 +36,9 @@ impl Lesson {
         let decision = self.call.decide(asker, step, self.now)?;
         if let Decision::Write(change) | Decision::Admit(_, Some(change)) = &decision {
             self.call.state.expand(&change.keys, self.now);
+        }
+        if let Decision::Ring(rings) = &decision {
+            rings.iter().for_each(|ring| self.call.state.expand(&Change::ring(ring).keys, self.now));
         }
         Ok(decision)
     }
@@ -108,6 +112,60 @@ fn the_summary_counts_the_time_with_company_and_names_who_has_not_reacted() {
     assert_eq!(lesson.call.summary(), summary);
     assert!(lesson.call.has_ended());
     assert_eq!(["ann", "bo", "cy", "ed"].map(|user| lesson.call.awaits(user)), [false, false, true, false]);
+}
+
+fn ring(users: &[&str]) -> Step {
+    Step::Ring(users.iter().map(|user| Arc::from(*user)).collect())
+}
+
+#[test]
+fn only_the_latest_ring_of_a_user_counts() {
+    let mut lesson = Lesson::dialled();
+    let bos = lesson.join("bo", 1).unwrap();
+    assert_eq!(lesson.take("bo", bos, &ring(&["ann", "cy"])), Ok(Decision::Ring(Vec::new())));
+    lesson.wait(100);
+    lesson.take("ann", ANNS, &HANG_UP).unwrap();
+    assert_eq!(lesson.take("ann", ANNS, &ring(&["di"])), OVER);
+
+    lesson.take("bo", bos, &ring(&["ann", "cy", "di"])).unwrap();
+    assert_eq!(["ann", "bo", "cy", "di"].map(|user| lesson.call.awaits(user)), [true, false, true, true]);
+    lesson.wait(50);
+    lesson.take("cy", ANNS, &Step::Refuse(Refusal::Declined)).unwrap();
+    assert_eq!(lesson.call.summary().missed, ["di".into()], "ann has taken part");
+
+    let anns = lesson.join("ann", 2).unwrap();
+    lesson.take("ann", anns, &HANG_UP).unwrap();
+    assert_eq!(["ann", "cy", "di"].map(|user| lesson.call.awaits(user)), [false, false, true]);
+    lesson.take("bo", bos, &ring(&["cy"])).unwrap();
+    assert!(lesson.call.awaits("cy"));
+}
+
+#[test]
+fn a_ring_needs_a_free_seat_and_a_user_who_was_not_removed() {
+    let mut lesson = Lesson::dialled();
+    let bos = lesson.join("bo", 1).unwrap();
+    assert!(matches!(
+        lesson.take("ann", ANNS, &ring(&["di", "ed", "flo"])),
+        Err(Refused::Full { max: 4, .. })
+    ));
+    lesson.take("ann", ANNS, &Step::Remove(bos)).unwrap();
+    assert!(matches!(lesson.take("ann", ANNS, &ring(&["bo"])), Err(Refused::NotAllowed(_))));
+
+    for count in 0..MAX_RINGS {
+        lesson.take("ann", ANNS, &ring(&[&count.to_string()])).unwrap();
+    }
+    assert!(matches!(lesson.take("ann", ANNS, &ring(&["di"])), Err(Refused::Full { max: MAX_RINGS, .. })));
+}
+
+#[test]
+fn a_call_without_an_end_is_over_after_twelve_hours() {
+    let mut lesson = Lesson::dialled();
+    let outcomes = |lesson: &Lesson| {
+        [12, 13].map(|hours| lesson.call.summary_at(lesson.call.dialled.plus(HOUR * hours)).outcome)
+    };
+    assert_eq!(outcomes(&lesson), [Outcome::Ringing, Outcome::Unconnected(Reason::NoAnswer)]);
+    lesson.join("bo", 1).unwrap();
+    assert_eq!(outcomes(&lesson), [Outcome::Active, Outcome::Finished]);
 }
 
 #[test]

@@ -22,7 +22,7 @@ use std::sync::Arc;
 const NO_GROUP: Refused = Refused::NotAllowed("a group call needs a group or a discussion");
 
 impl CallQuery {
-    /// Those of the users with these ids whom a new group call rings.
+    /// Those of the users with these ids whom a group call may ring.
     pub(super) fn rung(&self, view: View<'_>, ids: &[Arc<str>]) -> Result<Peers> {
         let Some(group) = self.group() else { return Ok(Err(NO_GROUP)) };
 
@@ -40,9 +40,29 @@ impl CallQuery {
         Ok(Ok(rung))
     }
 
-    /// The user of the seat that gets a signal in a group call. Other steps concern nobody else.
-    pub(super) fn receiver(&self, view: View<'_>, call: &Call) -> Result<Peers> {
-        let Extra::Receiver(id) = self.extra else { return Ok(Ok(Vec::new())) };
+    /// The users whom a step in a group call concerns.
+    pub(super) fn peers_in_group_call(&self, view: View<'_>, call: &Call) -> Result<Peers> {
+        match &self.extra {
+            Extra::Receiver(seat) => self.receiver(view, call, *seat),
+            Extra::Ring(ids) => self.rung_later(view, ids),
+            Extra::Nothing | Extra::Presence(_) | Extra::Crossing => Ok(Ok(Vec::new())),
+        }
+    }
+
+    /// Like [`Self::rung`], for a running call. Only members who see its record can join it.
+    fn rung_later(&self, view: View<'_>, ids: &[Arc<str>]) -> Result<Peers> {
+        let rung = self.rung(view, ids)?;
+        for user in rung.iter().flatten() {
+            if read::seen_message(view, user, &self.conversation, self.id, self.now)?.is_none() {
+                let why = format!("{} does not see the record of this call", user.id());
+                return Ok(Err(Why::NotAllowed.because(why)));
+            }
+        }
+        Ok(rung)
+    }
+
+    /// The user of the seat that gets a signal.
+    fn receiver(&self, view: View<'_>, call: &Call, id: SeatId) -> Result<Peers> {
         let seats = call.seats();
         let Some(seat) = seats.get(id) else { return Ok(Ok(Vec::new())) };
 

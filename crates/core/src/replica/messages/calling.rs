@@ -3,15 +3,13 @@
 //! Each request first asks for a lookup in the store, and runs again with the result. No permission is
 //! cached, so a block or a third member stops a call at its next signal.
 
+mod changes;
 mod signs;
 
 use crate::{
-    calls::{self, Asker, Call, Change, Decision, Invitation, Pass, Reason, Signal, Step},
-    log::{Amend, Amended, Amendment, Body, Item, Keys},
-    model::{
-        CallMark, Content, Conversation, DeviceId, Flags, Marks, MessageId, NodeId, Timestamp, UserId,
-        UserKey,
-    },
+    calls::{self, Asker, Call, Decision, Invitation, Pass, Reason, Signal, Step},
+    log::Item,
+    model::{CallMark, Content, Conversation, DeviceId, Flags, Marks, MessageId, NodeId, UserId, UserKey},
     read::calls::{CallQuery, Extra, FoundCall},
     replica::{
         Answer, CallAnswer, Caller, Effect, MessageState, Outgoing, Query, Refused, Replica, Turn,
@@ -61,7 +59,7 @@ struct Stored {
     /// The record with its amendments.
     record: Arc<Item>,
     call: Call,
-    /// See [`Amendment::is_history_open`].
+    /// See [`crate::log::Amendment::is_history_open`].
     is_history_open: bool,
 }
 
@@ -140,6 +138,7 @@ impl Replica {
             let extra = match step {
                 Step::End { reason: Reason::Crossed, .. } => Extra::Crossing,
                 Step::Signal(Some(to), _) => Extra::Receiver(*to),
+                Step::Ring(ids) => Extra::Ring(ids.clone()),
                 _ => Extra::Nothing,
             };
             return Ok(self.look_up_call(turn, request, extra));
@@ -188,13 +187,13 @@ impl Replica {
         self.writer.is_pending(id)
             || match step {
                 Step::Expire => false,
-                // Another user may be taking the last seat, and leaves are not written in their user's name.
-                Step::Join | Step::End { .. } | Step::Remove(_) => self.writer.is_amended(id),
+                // Another user may be taking the last seat, and leaves and rings are written in other names.
+                Step::Join | Step::Ring(_) | Step::End { .. } | Step::Remove(_) => self.writer.is_amended(id),
                 _ => self.writer.is_amending(UserId::of(user), id),
             }
     }
 
-    /// Does what was decided. `peers` has the receiver of a signal.
+    /// Does what was decided. `peers` has the receiver of a signal, or the users who may be rung.
     fn carry_out(
         &mut self,
         turn: &mut Turn,
@@ -212,19 +211,8 @@ impl Replica {
             Decision::Admit(seat, None) => {
                 CallAnswer::Seated { seat, record: record.clone(), connects: false }.into()
             }
-            Decision::Admit(seat, Some(change)) => {
-                self.hear_seat(turn, call, seat);
-                return self.write_change(turn, request, stored, &change, |at| {
-                    let mut amended =
-                        Amended { at, locked: true, ..record.amended().cloned().unwrap_or_default() };
-                    amended.expand(&change.keys, at);
-                    CallAnswer::Seated {
-                        seat,
-                        record: record.with_amendments(amended),
-                        connects: change.connects,
-                    }
-                });
-            }
+            Decision::Admit(seat, Some(join)) => return self.give_seat(turn, request, stored, (seat, &join)),
+            Decision::Ring(rings) => return self.ring_into_call(turn, request, stored, (&rings, peers)),
             Decision::GrantRelay(seat) => {
                 self.hear_seat(turn, call, seat);
                 let pass = Pass { user: user.clone(), conversation: conversation.clone(), id, seat };
@@ -270,52 +258,6 @@ impl Replica {
             Some(why) => Err(why),
             None => found.peers.clone(),
         }
-    }
-
-    /// Writes a change to the expansion of a record.
-    fn change_call(
-        &mut self,
-        turn: &mut Turn,
-        request: CallRequest<'_>,
-        stored: &Stored,
-        change: &Change,
-    ) -> Result<Attempt, Refused> {
-        self.write_change(turn, request, stored, change, |_| CallAnswer::Changed(change.clone()))
-    }
-
-    /// Writes the user's own keys in the user's name, and the others in that of the record's sender. Both are
-    /// later than all other amendments of the record. `answer` gets that time.
-    fn write_change(
-        &mut self,
-        turn: &mut Turn,
-        CallRequest { caller, user, conversation, id }: CallRequest<'_>,
-        Stored { record, is_history_open, .. }: &Stored,
-        change: &Change,
-        answer: impl FnOnce(Timestamp) -> CallAnswer,
-    ) -> Result<Attempt, Refused> {
-        let message = record.message().ok_or(Refused::NoMessage)?;
-        let last_amended = record.amended().map_or(message.at, |amended| amended.at);
-        let at = self.clock.tick(turn.now).max(last_amended.next());
-        let body = |by: &UserKey, conversation: &Conversation, keys: Keys| {
-            Body::Amendment(Box::new(Amendment {
-                change: Amend::Expansion(keys),
-                locks: true,
-                is_history_open: *is_history_open,
-                at,
-                ..super::amending::amendment_of(message, by, conversation, id)
-            }))
-        };
-        let of_sender = |keys| body(&message.from, &message.conversation(&message.from), keys);
-
-        let (own, lasting) = change.own_and_lasting_keys();
-        if own.is_empty() {
-            return Ok(self.accept(turn, caller, of_sender(lasting), answer(at).into()));
-        }
-        let attempt = self.accept(turn, caller, body(user, conversation, own), answer(at).into());
-        if matches!(attempt, Attempt::Answered) && !lasting.is_empty() {
-            self.writer.accept(of_sender(lasting));
-        }
-        Ok(attempt)
     }
 }
 

@@ -33,7 +33,7 @@ pub(super) fn fields(object: &mut Object<'_>, user: &UserKey, response: &Respons
             object.texts("online", users);
         }
         Response::Answer(Answer::Call(answer)) => match answer {
-            CallAnswer::Dialled(record) | CallAnswer::Record(record) => {
+            CallAnswer::Dialled(record) | CallAnswer::Record(record) | CallAnswer::Rung(record) => {
                 item_message(object.key("message"), record, user);
             }
             CallAnswer::Seated { seat, record, .. } => {

@@ -1,5 +1,6 @@
 /** A model of two nodes for the calls of one group (docs/protocol.md). Each learns of the other's keys after `lag`. */
 
+import { ringsOf } from '../../../calls/rings.js';
 import { foldSeats } from '../../../calls/seats.js';
 import { HongyanError } from '../../../errors.js';
 import { CREDENTIAL_LIFETIME } from './node.js';
@@ -97,7 +98,15 @@ export class ModelGroupNode {
 
   call_refuse({ user, side }, call, { reason }) {
     this.#world.check(reason === 'declined', 'a group call is not refused as busy');
-    this.#write(call, side, { [`refusal:${user}`]: reason });
+    const { id, at, group_call: mark } = call.record;
+    const ring = ringsOf({ id, time: at / 1000, call: mark }, call.sides[side].keys).get(user);
+    this.#write(call, side, { [`refusal:${ring.at}:${user}`]: reason });
+  }
+
+  call_ring(device, call, { seat, ring }) {
+    this.#hear(device, call, seat);
+    for (const user of ring) this.#write(call, device.side, { [`ring:${this.#world.now}:${user}`]: seat });
+    return this.call_get(device, call);
   }
 
   call_end(device, call, { seat, reason }) {
