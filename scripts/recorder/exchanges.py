@@ -187,6 +187,9 @@ def level_6_reads(to, kept):
 def level_7_reads(to, kept):
     to.connect("wen", BEGINNING)
     to.ask("wen", "history", kind=GROUP, target="cleaned")
+    to.ask("wen", "history", kind=GROUP, target="choir", group_calls=True)
+    for user in "wen", "una":
+        to.ask(user, "conversation", kind=GROUP, target="choir")
 
     for user in ROLES:
         to.connect(user, BEGINNING)

@@ -14,6 +14,7 @@ def write(story):
     removal(story, api)
     lesson(story, api)
     workshop(story, api)
+    group_call(story, api)
 
 
 def lesson(story, api):
@@ -59,6 +60,24 @@ def workshop(story, api):
         api.plain("pins/add", **place, id=ids[name])
     api.plain("pins/remove", **place, id=ids["reply"])
     story.kept.workshop = ids
+
+
+def group_call(story, api):
+    """A call that one member joins and is removed from, and one declines. Another is rung into it, and misses it."""
+    members = {"tutor": "moderate", "writer": "write", "wen": "write", "una": "write"}
+    api.plain("conversations/put", id="choir", title="Choir", members=members)
+    tutor, writer, wen = devices = [story.device(user) for user in ("tutor", "writer", "wen")]
+
+    place = {"kind": GROUP, "target": "choir"}
+    record = tutor("call", **place, id=tutor.clock.cid(), video=True, ring=["writer", "wen"])["message"]
+    call = {**place, "id": record["id"]}
+    seat = writer("call_join", **call, seat=writer.clock.cid())["seat"]
+    wen("call_refuse", **call, reason="declined")
+    writer("call_ring", **call, seat=seat, ring=["una"])
+    tutor("call_remove", **call, seat=seat)
+    tutor("call_end", **call, seat=record["id"], reason="hangup")
+    for device in devices:
+        device.close()
 
 
 def card_answer(card):

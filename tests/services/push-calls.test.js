@@ -101,8 +101,9 @@ test('a group call notifies those whom it rings, until they join, decline or mis
   await cy.ok({ t: 'call_refuse', ...record, reason: 'declined' });
   for (const phone of [bos, cys]) assert.deepEqual(await shown(phone), ['Handled on another device.', 'read', 0]);
 
-  // Cy has read the record by now.
+  // Cy has read and deleted the record by now.
   await cy.ok({ t: 'read', kind: 3, target: 'lesson' });
+  await cy.ok({ t: 'hide', ...record });
   await bo.ok({ t: 'call_ring', ...record, seat, ring: ['cy'] });
   assert.deepEqual((await shown(cys)).slice(0, 2), ['Voice call', 'audio']);
 

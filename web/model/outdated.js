@@ -6,6 +6,7 @@
  * requests.
  */
 
+import { ringsOf } from '../../sdk/js/host/values.js';
 import { announcesChange, hasMembers, keyOf, KIND, parseKey } from './conversation.js';
 
 /**
@@ -147,7 +148,9 @@ export const AFTER_EVENT = {
     const mayMoveMention = what === 'edit' && hasMembers(amendment);
     // A call counts no longer if the user has taken or declined it, or if it has given way to the user's own.
     const maySettleCall = expansion && (by === people.me.id || expansion.selected || expansion.end === 'crossed');
-    const isAffected = what === 'hide' || what === 'clear' || (unread && (mayMoveMention || maySettleCall));
+    // It can count again if the user is rung into it.
+    const isRung = ringsOf(amendment, expansion).has(people.me.id);
+    const isAffected = what === 'hide' || what === 'clear' || isRung || (unread && (mayMoveMention || maySettleCall));
     return isAffected ? conversation(situation, amendment) : [];
   },
   message(situation, { kind, target, type }) {

@@ -258,3 +258,12 @@ test('a call counts only for those whom it rings, and no longer when it is decli
   await pass(t, 200);
   assert.equal(store.conversations.get('3:club').unread, 1);
 });
+
+test('a call counts when the user is rung into it', async (t) => {
+  const { client, store } = await started(t);
+  store.conversations.get('3:club').unread = 0;
+  const expansion = { 'ring:4:ann': 'seat' };
+  client.emit('amended', { ...CLUB, what: 'expand', id: groupMessage(2).id, by: 'ann', at: 1, expansion });
+  await pass(t, 200);
+  assert.equal(store.conversations.get('3:club').unread, 1);
+});

@@ -5,8 +5,8 @@
 
 use async_trait::async_trait;
 use hongyan_core::{
-    log::Vector,
-    model::{DeviceId, Message, Timestamp, UserId, UserKey},
+    log::{Item, Vector},
+    model::{DeviceId, Timestamp, UserId, UserKey},
     signature::Purpose,
     store::StoreError,
 };
@@ -50,9 +50,9 @@ pub trait Notifier: Send + Sync {
     /// A visible page of `user` has acknowledged everything that `cursor` covers.
     fn seen(&self, user: UserId, cursor: &Vector);
 
-    /// Notifies the callee of a call whose `record` this node has just stored, without `push.delay`. Returns
-    /// at once. A repetition has no effect.
-    fn ring(self: Arc<Self>, record: &Message);
+    /// Notifies those whom a call rings, without `push.delay`. This node has just stored its `record`, or the
+    /// latest of the record's amendments. Returns at once. A repetition has no effect.
+    fn ring(self: Arc<Self>, record: &Item);
 }
 
 /// A way to reach a device.

@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { callPlain } from '../../support/server-api.js';
 import { until } from '../../support/wait.js';
 import { assertAccessible } from '../support/accessibility.js';
 import { button, CHROMIUM_ONLY, CORNER, inState, isSounding, plays, released, useCalls } from '../support/calls.js';
@@ -67,6 +68,43 @@ test('the element that suits a call best rings, and the others stay out of it', 
   await bo.shot('call-corner-bar');
   await Promise.all([ann.leave(), bo.leave()]);
 });
+
+test(
+  'a hidden element is rung into a call, invites others, and a call that rings elsewhere is joined in sight',
+  CHROMIUM_ONLY,
+  async (t) => {
+    const { origin, key, secret } = Person.server;
+    const members = { kay: 'write', lu: 'write', mo: 'write' };
+    await callPlain(
+      { url: origin },
+      'conversations/put',
+      { id: 'team', title: 'Team', members },
+      { app: { key, secret } },
+    );
+    const kay = await visit(t, 'kay', 'group="team"');
+    const lu = await visit(t, 'lu', 'hidden');
+    const mo = await visit(t, 'mo', 'id="first" group="team"', 'id="second" group="team"');
+    const invite = async ({ page }, name) => {
+      await button(page, 'Invite to the call').click();
+      await page.getByRole('checkbox', { name }).click();
+      await page.locator('.call-start').click();
+    };
+    await button(kay.page, 'Voice call').click();
+    await button(kay.page, 'Start call').click();
+
+    await invite(kay, 'lu');
+    await button(lu.page, 'Accept').click();
+    await inState(lu.page, 'connected');
+    await invite(lu, 'mo');
+
+    await inState(mo.page, 'ringing');
+    const silent = mo.page.locator('hongyan-chat', { hasNot: mo.page.locator('.call') });
+    const id = await silent.getAttribute('id');
+    await silent.locator('.call-join').click();
+    await mo.page.locator(`#${id} .call[data-state="connected"], ${CORNER} .call[data-state="connected"]`).waitFor();
+    await Promise.all([kay.leave(), lu.leave(), mo.leave()]);
+  },
+);
 
 test('an element with another conversation keeps a muted chat silent', CHROMIUM_ONLY, async (t) => {
   const [cy, di] = await Promise.all([visit(t, 'cy', 'with="di"'), visit(t, 'di', 'with="eve"')]);

@@ -93,7 +93,7 @@ test('one member is rung, another joins, and people come and go', CHROMIUM_ONLY,
   await inspect(cy, 'group-call-record');
 });
 
-test('a member is rung into a running call, and again after a reload', CHROMIUM_ONLY, async () => {
+test('a member is rung into a running call, and again after declining and after a reload', CHROMIUM_ONLY, async () => {
   const [ivy, jo] = await meet('Choir', { Ivy: SMALL_PHONE, Jo: DESK }, ['kit']);
   const invite = async (from, name) => {
     await button(from.page, 'Invite to the call').click();
@@ -107,6 +107,9 @@ test('a member is rung into a running call, and again after a reload', CHROMIUM_
   await invite(ivy, 'Jo');
   await shows(ivy, tile('jo', '[data-state="ringing"]'));
   await inspect(ivy, 'group-call-invited');
+  await button(jo.page, 'Decline').click();
+  await lacks(ivy, tile('jo'));
+  await invite(ivy, 'Jo');
   await button(jo.page, 'Accept').click();
   await plays(jo.page, '.call-sound');
 

@@ -176,8 +176,15 @@ export class CallView {
 
   /** @param {Call} call */
   #began(call) {
-    if (call.state === 'ringing') this.#reviewRinging(call);
-    else this.#show(call);
+    if (call.state !== 'ringing') return this.#show(call);
+
+    // A group call can ring again.
+    if (this.#rivals.endedId === call.id) this.#rivals.endedId = null;
+    // A call that rings unseen can still be joined. A microphone is never on without a panel.
+    call.addEventListener('change', () => {
+      if (this.#shown?.call !== call && call.state !== 'ringing' && call.state !== 'ended') this.#show(call);
+    });
+    this.#reviewRinging(call);
   }
 
   /** While a call rings, the site can change, hide or remove each of its elements. @param {Call} call */

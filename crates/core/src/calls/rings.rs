@@ -18,7 +18,9 @@ use crate::{
 use std::{collections::BTreeMap, sync::Arc};
 
 /// Maximum number of rings that seats add to one call. Each signal reads them all.
-pub(super) const MAX_RINGS: usize = 100;
+pub(super) const MAX_RINGS: usize = 300;
+/// Maximum number of these that come from one user.
+pub(super) const MAX_RINGS_PER_USER: usize = 30;
 
 /// One invitation of one user to a group call.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -51,12 +53,15 @@ impl Ring {
 }
 
 impl Call {
+    /// The rings that seats have added.
+    fn later_rings(&self) -> impl Iterator<Item = Ring> {
+        self.with_prefix(RING_PREFIX).filter_map(|(key, seat)| Ring::parse(key, seat))
+    }
+
     /// The latest ring of each user whom a group call has rung, by the user's id.
     pub(super) fn rings(&self) -> BTreeMap<Arc<str>, Ring> {
         let first = |user: &Arc<str>| Ring { user: user.clone(), at: self.dialled.millis(), from: self.id };
-        let added = self.with_prefix(RING_PREFIX).filter_map(|(key, seat)| Ring::parse(key, seat));
-
-        let mut rings: Vec<_> = self.mark.rung().iter().map(first).chain(added).collect();
+        let mut rings: Vec<_> = self.mark.rung().iter().map(first).chain(self.later_rings()).collect();
         rings.sort_by_key(|ring| ring.at);
         rings.into_iter().map(|ring| (ring.user.clone(), ring)).collect()
     }
@@ -93,13 +98,25 @@ impl Call {
         };
         let rings: Vec<_> = users.iter().filter(|user| !is_needless(user)).map(new).collect();
 
-        if seats.occupied().count() + rings.len() > capacity(self.mark.video) {
+        self.check_room(seats, from, rings.len())?;
+        Ok(Decision::Ring(rings))
+    }
+
+    /// Checks that the seat `from` may ring `count` more users.
+    fn check_room(&self, seats: &Seats, from: SeatId, count: usize) -> Result<(), Refused> {
+        if seats.occupied().count() + count > capacity(self.mark.video) {
             return Err(self.refusal_for(Exit::Full));
         }
-        if self.with_prefix(RING_PREFIX).count() + rings.len() > MAX_RINGS {
+
+        let user_of = |seat: SeatId| seats.get(seat).map(|seat| &seat.user);
+        let own = self.later_rings().filter(|ring| user_of(ring.from) == user_of(from));
+        if own.count() + count > MAX_RINGS_PER_USER {
+            return Err(Refused::Full { what: "rings of one user in a call", max: MAX_RINGS_PER_USER });
+        }
+        if self.later_rings().count() + count > MAX_RINGS {
             return Err(Refused::Full { what: "rings in a call", max: MAX_RINGS });
         }
-        Ok(Decision::Ring(rings))
+        Ok(())
     }
 
     /// A refusal counts only while the call rings for its user. `busy` would tell all members that the user

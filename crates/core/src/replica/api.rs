@@ -526,7 +526,7 @@ pub enum CallAnswer {
         /// See [`calls::Change::connects`].
         connects: bool,
     },
-    /// The record with its amendments, and with the rings that were added.
+    /// The record with its amendments, of which the latest are new rings.
     Rung(Arc<Item>),
     /// The device may use the relay.
     MayRelay {

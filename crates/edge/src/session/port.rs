@@ -268,9 +268,7 @@ impl Port for Session {
             Err(why) => return self.refuse(r, &why.into()),
         };
 
-        if let Answer::Call(CallAnswer::Dialled(record)) = &answer
-            && let Some(record) = record.message()
-        {
+        if let Answer::Call(CallAnswer::Dialled(record) | CallAnswer::Rung(record)) = &answer {
             self.edge.features.push.clone().ring(record);
         }
 

@@ -46,7 +46,7 @@ const MAX_TASKS: usize = 32;
 /// How often the author checks whether messages that wait in the backlog can be handed over.
 const BACKLOG_WAIT: Duration = Duration::from_millis(20);
 /// Older messages cause no notification: one day.
-pub(super) const MAX_AGE: Duration = DAY;
+const MAX_AGE: Duration = DAY;
 /// After a batch with fewer items than this, the author waits briefly for more, because several messages of a
 /// conversation make one notification.
 const BURST: usize = 256;
@@ -115,7 +115,6 @@ impl Push {
                 items.extend(self.add_to_backlog(next, &mut backlog));
             }
 
-            self.ring_later(&items).await;
             let running = self.start_tasks(&mut backlog, &tasks).await;
             // Read marks and recalls among the items can withdraw notifications that were sent earlier.
             self.report_causes(&items);
@@ -248,7 +247,7 @@ impl Push {
         page.await
     }
 
-    async fn hand_over_and_wait(self: &Arc<Self>, recipients: Vec<Recipients>) {
+    pub(super) async fn hand_over_and_wait(self: &Arc<Self>, recipients: Vec<Recipients>) {
         let running = self.start_handover(recipients).await;
         let _ = running.await;
     }

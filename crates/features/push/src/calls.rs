@@ -5,11 +5,11 @@
 //! a crash.
 //!
 //! A group call concerns only the members whom it rings. So it replaces no other notification, and no message of
-//! the group replaces it. A member who is rung into a running call is notified by the reader of the log.
+//! the group replaces it. A member who is rung into a running call is notified at once too, but not after a crash.
 
 use super::{
     Push,
-    author::{MAX_AGE, Recipients, Subject},
+    author::{Recipients, Subject},
     backlog::Task,
     notification::{CallKind, Digest},
     queue::Job,
@@ -91,22 +91,28 @@ pub(super) fn stored(
     Ok(read::calls::call_of(view, message)?.map(|call| (call, record)))
 }
 
-/// The user whom `item` rings into a running call. The notification is that of the record, as if the user of the
-/// ringing seat had just sent it.
-fn rung_later(view: View<'_>, item: &Item, ring: &Ring) -> Result<Option<Recipients>, StoreError> {
-    let about = item.concerned();
-    let Some((call, record)) = stored(view, about.conversation, about.message)? else { return Ok(None) };
+/// The users whom a running call has rung at the time `at`. Their notification is that of the record, as if the
+/// user of the ringing seat had just sent it.
+fn rung_at(
+    view: View<'_>,
+    conversation: ConversationId,
+    id: MessageId,
+    at: Timestamp,
+) -> Result<Vec<Recipients>, StoreError> {
+    let Some((call, record)) = stored(view, conversation, id)? else { return Ok(Vec::new()) };
+    let seats = call.seats();
 
-    let recipients = || {
+    let recipients = |item: &Arc<Item>| {
+        let ring = Ring::of(item).filter(|_| item.at() == at)?;
         let mut digest = Digest::of(&record)?;
         let kind = CallKind::of(&digest.message)?;
         let user = digest.message.from.sibling(&ring.user).ok()?;
-        digest.message.from = user.sibling(&call.seats().get(ring.from)?.user).ok()?;
-        digest.message.at = item.at();
+        digest.message.from = user.sibling(&seats.get(ring.from)?.user).ok()?;
+        digest.message.at = at;
         digest.item = item.id;
         Some(Recipients { subject: Subject::GroupCall(Arc::new(digest), kind), users: vec![user] })
     };
-    Ok(recipients())
+    Ok(read::amendments(view, conversation, id)?.iter().filter_map(recipients).collect())
 }
 
 /// Gives the notifications of a group call a tag that differs from that of the group's messages.
@@ -118,20 +124,21 @@ pub(super) fn with_own_tag(mut jobs: Vec<Job>) -> Vec<Job> {
 }
 
 impl Push {
-    /// Starts the ring of a record.
-    pub(super) fn ring(self: Arc<Self>, record: &Message) {
+    /// Starts the ring of a record. If it has amendments, the latest ones ring members into its running call.
+    pub(super) fn ring(self: Arc<Self>, record: &Item) {
         if !self.registered.is_used() {
             return;
         }
         let Ok(permit) = self.rings.running.clone().try_acquire_owned() else { return };
 
-        let conversation = record.conversation_id();
-        let id = MessageId::of(&record.from, record.cid);
+        let about = record.concerned();
+        let (conversation, id) = (about.conversation, about.message);
+        let amended = record.amended().map(|amended| amended.at);
         let push = self.clone();
         self.spawn(async move {
-            let stored = push.hub.read(move |view| read::message(view, conversation, id, |_| true));
-            if let Ok(Some(record)) = stored.await {
-                push.hand_over_record(&record).await;
+            match amended {
+                Some(at) => push.hand_over_rings(conversation, id, at).await,
+                None => push.hand_over_record(conversation, id).await,
             }
             drop(permit);
         });
@@ -146,26 +153,25 @@ impl Push {
         Some(Recipients { subject: Subject::GroupCall(Arc::new(record), kind), users })
     }
 
-    /// Notifies the users whom these items of the reader ring into running calls.
-    pub(super) async fn ring_later(self: &Arc<Self>, items: &[Arc<Item>]) {
-        let now = self.hub.now();
-        for item in items.iter().filter(|item| now.since(item.at()) < MAX_AGE) {
-            let is_wanted = self.registered.may_have(item.concerned().user);
-            let Some(ring) = Ring::of(item).filter(|_| is_wanted) else { continue };
-
-            let item = item.clone();
-            if let Ok(Some(recipients)) = self.hub.read(move |view| rung_later(view, &item, &ring)).await {
-                self.start_handover(vec![recipients]).await;
-            }
+    /// Notifies the users whom a call has rung at the time `at`.
+    async fn hand_over_rings(self: &Arc<Self>, conversation: ConversationId, id: MessageId, at: Timestamp) {
+        let Ok(mut rung) = self.hub.read(move |view| rung_at(view, conversation, id, at)).await else {
+            return;
+        };
+        rung.retain(|rung| rung.users.iter().any(|user| self.registered.may_have(UserId::of(user))));
+        if !rung.is_empty() {
+            self.hand_over_and_wait(rung).await;
         }
     }
 
-    async fn hand_over_record(self: &Arc<Self>, record: &Item) {
-        let Some(digest) = self.digest(record) else { return };
+    async fn hand_over_record(self: &Arc<Self>, conversation: ConversationId, id: MessageId) {
+        let stored = self.hub.read(move |view| read::message(view, conversation, id, |_| true));
+        let Ok(Some(record)) = stored.await else { return };
+        let Some(digest) = self.digest(&record) else { return };
 
         // A call has few receivers, so it needs one hand-over.
         let shares = HashMap::from([(record.concerned().user, Arc::new(Semaphore::new(1)))]);
         self.distribute(Task { conversations: vec![vec![digest]], shares, tickets: Vec::new() }).await;
-        self.rings.finish(record);
+        self.rings.finish(&record);
     }
 }

@@ -3,8 +3,8 @@
 use super::Push;
 use async_trait::async_trait;
 use hongyan_core::{
-    log::Vector,
-    model::{Message, UserId, UserKey},
+    log::{Item, Vector},
+    model::{UserId, UserKey},
     store::StoreError,
 };
 use hongyan_hub::{ActionError, Hub};
@@ -57,7 +57,7 @@ impl Notifier for Push {
         self.seen.add(user, cursor);
     }
 
-    fn ring(self: Arc<Self>, record: &Message) {
+    fn ring(self: Arc<Self>, record: &Item) {
         Self::ring(self, record);
     }
 }

@@ -310,9 +310,12 @@ impl Push {
 
         let id = conversation.id(user);
         let marks = read::marks(view, user, id)?;
-        let Some(digest) = newest_unread(view, reader, id, &marks, &digests)? else {
-            return Ok(Err(Outcome::Read));
+        // A user who has deleted the record of a call can still be rung into it.
+        let unread = match call {
+            Some(_) => digests.iter().copied().find(|digest| !marks.covers(digest.item)),
+            None => newest_unread(view, reader, id, &marks, &digests)?,
         };
+        let Some(digest) = unread else { return Ok(Err(Outcome::Read)) };
 
         // This node can lack the record or the ring, which has just been written.
         let has_call = call.is_some() && view.end.vector.covers(digest.item);
@@ -400,6 +403,7 @@ struct Recheck {
     sent: Timestamp,
     sender: Arc<str>,
     is_mentioned: bool,
+    is_call: bool,
     /// `None` for an announcement.
     message: Option<(ItemId, Conversation)>,
 }
@@ -414,6 +418,7 @@ impl Recheck {
             sent: notification.at,
             sender: notification.sender.clone(),
             is_mentioned: notification.mentioned,
+            is_call: notification.call.is_some(),
             message: item.zip(notification.conversation.clone()),
         }
     }
@@ -442,9 +447,9 @@ impl Recheck {
 
         let Some((item, conversation)) = &self.message else { return Ok(None) };
         let conversation_id = conversation.id(user);
-        if read::marks(view, user, conversation_id)?.covers(*item)
-            || Shown::new(view).has_deleted(view.reader(user)?, conversation_id, self.id, self.sent)?
-        {
+        let is_deleted = !self.is_call
+            && Shown::new(view).has_deleted(view.reader(user)?, conversation_id, self.id, self.sent)?;
+        if is_deleted || read::marks(view, user, conversation_id)?.covers(*item) {
             return Ok(Some(Outcome::Read));
         }
 

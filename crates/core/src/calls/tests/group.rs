@@ -4,7 +4,7 @@ use super::{CONFIRMED, OVER, dialled};
 use crate::{
     calls::{
         group::{MAX_JOINS, MAX_JOINS_PER_USER},
-        rings::MAX_RINGS,
+        rings::{MAX_RINGS, MAX_RINGS_PER_USER},
         *,
     },
     log::Keys,
@@ -150,11 +150,24 @@ fn a_ring_needs_a_free_seat_and_a_user_who_was_not_removed() {
     ));
     lesson.take("ann", ANNS, &Step::Remove(bos)).unwrap();
     assert!(matches!(lesson.take("ann", ANNS, &ring(&["bo"])), Err(Refused::NotAllowed(_))));
+}
 
-    for count in 0..MAX_RINGS {
-        lesson.take("ann", ANNS, &ring(&[&count.to_string()])).unwrap();
+#[test]
+fn each_user_has_a_share_of_the_rings() {
+    let mut lesson = Lesson::dialled();
+    let is_full = |result, limit| matches!(result, Err(Refused::Full { max, .. }) if max == limit);
+    for number in 1..=MAX_RINGS / MAX_RINGS_PER_USER {
+        let user = &format!("user{number}");
+        let seat = lesson.join(user, number as u128).unwrap();
+        for count in 0..MAX_RINGS_PER_USER {
+            lesson.take(user, seat, &ring(&[&format!("{user}-{count}")])).unwrap();
+        }
+
+        let seat = lesson.join(user, 100 + number as u128).unwrap();
+        assert!(is_full(lesson.take(user, seat, &ring(&["di"])), MAX_RINGS_PER_USER));
+        lesson.take(user, seat, &HANG_UP).unwrap();
     }
-    assert!(matches!(lesson.take("ann", ANNS, &ring(&["di"])), Err(Refused::Full { max: MAX_RINGS, .. })));
+    assert!(is_full(lesson.take("ann", ANNS, &ring(&["di"])), MAX_RINGS));
 }
 
 #[test]

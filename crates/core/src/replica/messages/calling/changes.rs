@@ -60,6 +60,9 @@ impl Replica {
             Some((peer, Change::ring(ring).keys))
         };
         let parts: Vec<_> = peers.into_iter().filter_map(signed).collect();
+        if parts.is_empty() {
+            return Ok(reply(turn, request.caller, CallAnswer::Record(stored.record.clone()).into()));
+        }
 
         let pairs: Vec<_> =
             parts.iter().map(|(rung, _)| (UserId::of(request.user), UserId::of(rung))).collect();
@@ -121,10 +124,6 @@ impl Stored {
 
     /// The record, once these keys are written at the time `at`.
     fn record_with(&self, parts: &[Signed], at: Timestamp) -> Arc<Item> {
-        if parts.is_empty() {
-            return self.record.clone();
-        }
-
         let mut amended = Amended { at, locked: true, ..self.record.amended().cloned().unwrap_or_default() };
         for (_, keys) in parts {
             amended.expand(keys, at);
