@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { needs } from '../../support/needs.js';
+import { until } from '../../support/wait.js';
 import { callGroup, groupOf, hearEachOther, leave, meet } from '../support/group.js';
 import { labForTests, skip } from '../support/lab.js';
 import { Lan } from '../support/network.js';
@@ -36,9 +37,12 @@ test('eight people hear each other', { skip }, async () => {
   const { group, people } = await lesson(8);
   const [caller, ...others] = people;
 
+  for (const person of people) await person.run((person) => person.useNarrowSound());
+
   await caller.ring(group, [], { video: false });
   for (const person of others) {
     await person.join({ video: false });
+    await until(() => person.run(({ call }) => call.participants.every(({ state }) => state === 'connected')));
   }
   await hearEachOther(...people);
   await leave(...people);

@@ -37,6 +37,16 @@ window.person = {
       open({ audio: audio && RAW_SOUND, video: video && SMALL_PICTURE });
   },
 
+  /** Sends sound of telephone quality in few packets, so that two cores can carry the 56 streams of eight people. */
+  useNarrowSound() {
+    const { prototype } = RTCPeerConnection;
+    const { setRemoteDescription } = prototype;
+    prototype.setRemoteDescription = function ({ type, sdp }) {
+      const narrow = 'useinbandfec=0;maxplaybackrate=8000;maxaveragebitrate=8000;ptime=120\r\na=ptime:120';
+      return setRemoteDescription.call(this, { type, sdp: sdp.replace(/useinbandfec=1.*/, narrow) });
+    };
+  },
+
   /** Connects to the node at `url`. `options` are those of the SDK. */
   async connect(url, token, options) {
     const { Hongyan } = await import(`${url}/sdk/hongyan.js`);

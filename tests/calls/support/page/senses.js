@@ -17,14 +17,19 @@ const SILENCE = 400;
 
 const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 
+/** If the connection closes meanwhile, a browser refuses the statistics, or never answers. The result is null then. */
+function statsOf(connection, track) {
+  const { promise, resolve } = Promise.withResolvers();
+  const timer = setInterval(() => connection.signalingState === 'closed' && resolve(null), LOOK_EVERY_MS);
+  connection.getStats(track).then(resolve, () => resolve(null));
+  return promise.finally(() => clearInterval(timer));
+}
+
 /** The energy and the seconds of all sound that a received track has played. */
 async function playedBy(track) {
   const receives = (connection) => connection.getReceivers().some((receiver) => receiver.track === track);
-  // The statistics are refused if the connection closes meanwhile.
-  const stats = await seen.connections
-    .find(receives)
-    ?.getStats(track)
-    .catch(() => null);
+  const connection = seen.connections.find(receives);
+  const stats = connection && (await statsOf(connection, track));
 
   const inbound = [...(stats?.values() ?? [])].find(({ type }) => type === 'inbound-rtp');
   return { energy: inbound?.totalAudioEnergy ?? 0, seconds: inbound?.totalSamplesDuration ?? 0 };
