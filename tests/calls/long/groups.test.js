@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { needs } from '../../support/needs.js';
 import { until } from '../../support/wait.js';
-import { callGroup, groupOf, hearEachOther, leave, meet } from '../support/group.js';
+import { callGroup, groupOf, leave, meet } from '../support/group.js';
 import { labForTests, skip } from '../support/lab.js';
 import { Lan } from '../support/network.js';
 
@@ -44,7 +44,14 @@ test('eight people hear each other', { skip }, async () => {
     await person.join({ video: false });
     await until(() => person.run(({ call }) => call.participants.every(({ state }) => state === 'connected')));
   }
-  await hearEachOther(...people);
+
+  // The 56 streams saturate two cores, so single ones pause now and then. Listening more often would add to that.
+  const hasHeardAll = (person, users) => Math.min(...users.map((user) => person.sensesFor(user, 1000).sounds)) >= 10;
+  const listen = (person) => {
+    const users = people.filter((other) => other !== person).map(({ user }) => user);
+    return until(() => person.run(hasHeardAll, users), `${person.user} has heard all others`);
+  };
+  await Promise.all(people.map(listen));
   await leave(...people);
 });
 
