@@ -30,6 +30,20 @@ site.test('a recall ends the link on all nodes, and the bytes follow', {}, async
   await assertAlive(app, unsent);
 });
 
+site.test('a file ends when the only receiver of its system message is erased', {}, async (app) => {
+  const [ann] = await app.users('ann', 'bo', 'cy');
+  const links = { bo: await upload(app, ann), cy: await upload(app, ann) };
+  for (const [toUserId, imageUri] of Object.entries(links)) {
+    const content = JSON.stringify({ imageUri });
+    await app.call('message/system/publish', { fromUserId: 'ann', toUserId, objectName: 'RC:ImgMsg', content });
+  }
+  await assertAlive(app, links.bo, links.cy);
+
+  await app.call('user/erase', { userId: 'bo' });
+  await becomes(app, links.bo, 410);
+  await assertAlive(app, links.cy);
+});
+
 site.test('each standard class and each spelling of a link counts', {}, async (app) => {
   const ann = await app.connect('ann');
   for (const [type, field, spell] of [

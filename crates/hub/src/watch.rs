@@ -219,6 +219,14 @@ pub(super) struct Watchers {
 }
 
 impl Watchers {
+    fn announce_files(&self, items: &[Arc<Item>]) {
+        let Some(sender) = self.items_with_files.get() else { return };
+        for item in items.iter().filter(|item| uses::is_relevant(item)) {
+            // An error means that nobody watches any more.
+            let _ = sender.send(item.clone());
+        }
+    }
+
     fn subscribe(&self, what: Watched) -> Changes {
         Changes(
             self.senders
@@ -247,15 +255,9 @@ impl Watchers {
     /// Announces newly stored items to the subscriptions that they concern.
     pub fn stored(&self, items: &[Arc<Item>]) {
         self.announce_late_messages(items);
+        self.announce_files(items);
 
         for item in items {
-            if uses::is_relevant(item)
-                && let Some(sender) = self.items_with_files.get()
-            {
-                // An error means that nobody watches any more.
-                let _ = sender.send(item.clone());
-            }
-
             match &item.body {
                 Body::Fact(FactKey::Record(table, owner, name), _) => {
                     self.announce(Watched::Table(*table), owner, name.clone());
@@ -308,6 +310,11 @@ impl Hub {
         let sender =
             self.inner.watchers.items_with_files.get_or_init(|| broadcast::Sender::new(MAX_WAITING_ITEMS));
         ItemsWithFiles(sender.subscribe())
+    }
+
+    /// Gives these items to the subscriber of [`Self::items_with_files`] again, because they have changed.
+    pub fn check_files_in(&self, items: &[Arc<Item>]) {
+        self.inner.watchers.announce_files(items);
     }
 
     /// From now on, the watcher of [`Table::DELETIONS`] gets [`Changed::All`] whenever this node stores a

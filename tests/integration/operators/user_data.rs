@@ -4,15 +4,16 @@
 use super::{linked_nodes, program::run};
 use crate::common::{Choices, KEY, TestNode, settled, until, user};
 use hongyan_core::{
-    log::{Amend, Body, Item},
+    log::{Amend, Body, Item, ItemId, Series},
     model::{
-        Content, Conversation, ConversationId, Flags, Kind, Marks, Message, MessageId, OldId, Timestamp,
-        UserId,
+        Content, Conversation, ConversationId, Flags, Kind, Marks, Message, MessageId, NodeId, OldId,
+        Timestamp, UserId,
     },
     replica::Request,
-    store::{Change, Note, Scan, Seq, Store, has_complete_lists},
+    store::{Batch, Change, Note, Pass, Seq, Store, has_complete_lists},
 };
 use hongyan_store::{Embedded, Options};
+use hongyan_support::data_directory::DataDirectory;
 use std::{collections::BTreeSet, path::Path, sync::Arc};
 
 const USERS: [&str; 4] = ["ann", "bo", "cy", "di"];
@@ -115,12 +116,12 @@ async fn wait_for_lists(node: &TestNode) {
     until("the lists are complete", is_complete).await;
 }
 
-/// Deletes the rows of the authored lists. With `as_old_version`, the store also says that it lacks them.
-async fn remove_authored_lists(node: &TestNode, as_old_version: bool) {
+/// Deletes the authored lists, which a store of release 0.5 lacks.
+async fn remove_authored_lists(node: &TestNode) {
     wait_for_lists(node).await;
     let store = node.hub.erasing();
     let removal = node.hub.read(move |_| {
-        let mut changes = Vec::from_iter(as_old_version.then(|| Change::Note(Note::authored(), None)));
+        let mut changes = vec![Change::Note(Note::authored(), None)];
         for list in USERS.map(|id| UserId::of(&user(id)).authored()) {
             let rows = store.inbox(list, 0, Seq::MAX, usize::MAX)?;
             changes.extend(rows.iter().map(|row| Change::InboxDeleted(list, row.seq)));
@@ -165,7 +166,7 @@ async fn export(node: &TestNode, id: &str) -> Vec<(String, MessageId)> {
 }
 
 /// The messages, recalls and amendments of a log.
-fn written(log: &[Arc<Item>], is_wanted: impl Fn(&Item) -> bool) -> BTreeSet<hongyan_core::log::ItemId> {
+fn written(log: &[Arc<Item>], is_wanted: impl Fn(&Item) -> bool) -> BTreeSet<ItemId> {
     let has_text = |item: &Item| matches!(item.body, Body::Message(_) | Body::Recall(_) | Body::Amendment(_));
     log.iter().filter(|item| has_text(item) && is_wanted(item)).map(|item| item.id).collect()
 }
@@ -176,7 +177,7 @@ async fn erase(node: &TestNode, id: &str, nodes: [&TestNode; 2]) {
     for node in nodes {
         let is_swept = async || {
             let store = node.hub.erasing();
-            node.hub.read(move |_| store.unswept(Scan::Lists)).await.unwrap().is_empty()
+            node.hub.read(move |_| store.unswept(Pass::First)).await.unwrap().is_empty()
         };
         until("the erasure is swept", is_swept).await;
     }
@@ -232,7 +233,7 @@ async fn compare_with_scan(seed: u64) {
     check_exports(&east).await;
 
     // West has the store of release 0.5, before and after it has added the lists.
-    remove_authored_lists(&west, true).await;
+    remove_authored_lists(&west).await;
     check_exports(&west).await;
     let west = west.restart().await;
     wait_for_lists(&west).await;
@@ -244,16 +245,30 @@ async fn compare_with_scan(seed: u64) {
     tokio::join!(check_erasure(east, erased, &logs[0]), check_erasure(west, erased, &logs[1]));
 }
 
+/// Stores a message of Ann as a slow node with a shared store would: without knowing of her erasure.
+fn append_late(data: &Path, log: &[Arc<Item>]) {
+    let of_ann = |item: &&Arc<Item>| {
+        item.message().is_some_and(|message| message.from == user("ann") && message.kind == Kind::Group)
+    };
+    let original = log.iter().rfind(of_ann).unwrap();
+    let id = ItemId { series: Series { node: NodeId(7), epoch: 0, facts: false }, number: 1 };
+
+    let store = Embedded::open(DataDirectory::new(data).store(), &Options::default()).unwrap();
+    let items = vec![Item::new(id, original.body.clone()).unwrap()];
+    store.append(&Batch { items, ..Batch::default() }).unwrap();
+    assert!(whole_log(&store).last().is_some_and(|last| of_ann(&last)));
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn an_erasure_needs_no_lists_in_an_old_store_or_after_a_purge() {
+async fn an_erasure_needs_no_lists_in_an_old_store_and_a_purge_finds_what_came_late() {
     let certificates = tempfile::tempdir().unwrap();
     let (east, west) = busy_nodes(certificates.path(), &mut Choices::new(2)).await;
     let logs = [log_of(&east).await, log_of(&west).await];
-    remove_authored_lists(&east, false).await;
-    remove_authored_lists(&west, true).await;
+    remove_authored_lists(&west).await;
 
     erase(&east, "ann", [&east, &west]).await;
     check_erasure(west, "ann", &logs[1]).await;
+    let east = east.restart_after(|data| append_late(data, &logs[0])).await;
 
     // The command fails because west is down, but east is purged.
     let data = east.data().display().to_string();

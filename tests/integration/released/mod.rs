@@ -103,7 +103,7 @@ async fn open_and_replay(recording: &Path, url: String, transport: Transport) {
     // The order of conversations changes when erased messages lose their rows.
     until("the erasures are swept", async || {
         let erasing = node.hub.erasing();
-        node.hub.read(move |_| erasing.unswept(hongyan_core::store::Scan::Lists)).await.unwrap().is_empty()
+        node.hub.read(move |_| erasing.unswept(hongyan_core::store::Pass::First)).await.unwrap().is_empty()
     })
     .await;
     let replay = Replay { recording, exchanges: &exchanges };

@@ -6,7 +6,7 @@
 //! 1. It is stored as a fact. That hides the user's items, such as messages, at once.
 //! 2. What the fact does not hide is removed: friendships, memberships, the profile, settings and files.
 //! 3. Later, a *sweep* reads the lists of the user's items, and deletes the hidden ones. The next purge sweeps
-//!    the whole log, so that its report does not depend on these lists.
+//!    them again.
 //!
 //! A group's name counts as data of the user who has chosen it. An *authorship*, a record in
 //! [`Table::GROUP_NAMES`], says that a user has named a group.
@@ -18,7 +18,7 @@ use hongyan_core::{
     model::{Conversation, MessageId, Timestamp, UserId, UserKey},
     read::{self, View, names, records},
     replica::{Refused, Request},
-    store::{GroupOf, Result as StoreResult, Scan, Seq, StoreError, UserErasure, has_complete_lists},
+    store::{GroupOf, Pass, Result as StoreResult, Seq, StoreError, UserErasure, has_complete_lists},
 };
 use hongyan_hub::{ActionError, Hub, Initiator, follow};
 use hongyan_interfaces::files::FileStore;
@@ -256,27 +256,26 @@ impl Erasure {
         Ok(())
     }
 
-    /// Removes the items of erased users from the store, for a purge. Reads the whole log, unless that was
-    /// done after the last erasure.
+    /// Removes the items of erased users from the store, for a purge.
     pub async fn sweep(&self) -> Result<(), ActionError> {
-        self.sweep_by(Scan::Log).await
+        self.sweep_by(Pass::Purge).await
     }
 
-    /// Sweeps for the erasures that have had no such scan. Reads the whole log if the lists are incomplete.
-    async fn sweep_by(&self, scan: Scan) -> Result<(), ActionError> {
+    /// Sweeps for the erasures that have not had this pass. Reads the whole log if the lists are incomplete.
+    async fn sweep_by(&self, pass: Pass) -> Result<(), ActionError> {
         let _alone = self.sweeping.lock().await;
         let store = self.hub.erasing();
         let read = self.hub.read(move |view| {
             Ok::<_, StoreError>((
                 has_complete_lists(view.store)?,
-                store.unswept(scan)?,
+                store.unswept(pass)?,
                 view.store.state()?.seq,
             ))
         });
         let (has_lists, unswept, end) = read.await?;
 
         let mut unchecked = unswept.iter().copied().collect();
-        if scan == Scan::Lists && has_lists {
+        if has_lists {
             for (user, _) in &unswept {
                 self.sweep_items(Some(*user), end, &mut unchecked).await?;
             }
@@ -285,7 +284,7 @@ impl Erasure {
         }
 
         let store = self.hub.erasing();
-        Ok(self.hub.read(move |_| store.swept(scan, &unswept)).await?)
+        Ok(self.hub.read(move |_| store.swept(pass, &unswept)).await?)
     }
 
     /// Sweeps the items of a user, or all items, up to the position `end`. Each step also reports the erased
@@ -303,6 +302,7 @@ impl Erasure {
             let hub = self.hub.clone();
             let swept = self.hub.read(move |_| hub.give_way(|| hub.erasing().sweep(of, after, end))).await?;
 
+            self.hub.check_files_in(&swept.system_messages);
             for (user, erased) in swept.members {
                 let was_unchecked = unchecked.remove(&(UserId::of(&user), erased));
                 // An erasure that is newer than this sweep is not in `unchecked`. If the step has found
@@ -330,7 +330,7 @@ impl Erasure {
         loop {
             watch.next().await;
             follow::ready(&self.hub).await;
-            let swept = self.sweep_by(Scan::Lists).await;
+            let swept = self.sweep_by(Pass::First).await;
             if swept.is_err() {
                 tokio::time::sleep(RETRY_PAUSE).await;
             }

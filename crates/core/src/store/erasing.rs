@@ -19,7 +19,7 @@ use super::{
 use crate::{
     hash::{Map, map},
     log::{Body, Changes, Fact, FactKey, Item, Table},
-    model::{Conversation, ConversationId, MessageId, Timestamp, UserId, UserKey},
+    model::{Conversation, ConversationId, Kind, MessageId, Timestamp, UserId, UserKey},
 };
 use std::{
     collections::BTreeMap,
@@ -39,15 +39,13 @@ type Erased = Map<UserId, Timestamp>;
 /// An erased user, and the time of the erasure.
 pub type UserErasure = (UserId, Timestamp);
 
-/// How thoroughly a sweep looks for erased items. The numbers are stored in notes, and versions up to 0.5
-/// store 1.
+/// Each erasure gets two sweeps. The numbers are stored in notes, and versions up to 0.5 store 1.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Scan {
-    /// The [lists](super::items_of) of the erased users are enough.
-    Lists = 1,
-    /// It reads the whole log. This also finds items whose rows were lost, or that were written after an
-    /// earlier sweep.
-    Log = 2,
+pub enum Pass {
+    /// Soon after the erasure.
+    First = 1,
+    /// In the next purge. It finds what a slow node has written to a shared store since the first one.
+    Purge = 2,
 }
 
 /// A wrapper around a store that hides erased and expired items.
@@ -66,6 +64,8 @@ pub struct Swept {
     /// Erased facts that are still the current ones for their keys, and their times. The caller has to remove
     /// them.
     pub facts: Vec<(FactKey, Timestamp)>,
+    /// The erased system messages. Their senders need not be erased.
+    pub system_messages: Vec<Arc<Item>>,
     /// Erased users who had joined or named a group, and when they were erased. The node that has erased them
     /// may not have known of these groups.
     pub members: BTreeMap<UserKey, Timestamp>,
@@ -171,9 +171,9 @@ impl Erasing {
             .any(|item| erasure(item).is_some() || !erased.is_empty() && masked(&erased, item).is_some())
     }
 
-    /// The erasures that no complete sweep has followed that is as thorough as `scan`.
-    pub fn unswept(&self, scan: Scan) -> Result<Vec<UserErasure>> {
-        let is_enough = |done: Seq| done >= scan as Seq;
+    /// The erasures that have had neither this pass, nor a later one.
+    pub fn unswept(&self, pass: Pass) -> Result<Vec<UserErasure>> {
+        let is_enough = |done: Seq| done >= pass as Seq;
         let all: Vec<_> = self.erased().iter().map(|(user, at)| (*user, *at)).collect();
         let mut open = Vec::new();
         for erasures in all.chunks(PAGE) {
@@ -231,6 +231,10 @@ impl Erasing {
                 continue;
             }
 
+            if item.message().is_some_and(|message| message.kind == Kind::System) {
+                swept.system_messages.push(item.clone());
+            }
+
             // The keys of an item's rows depend on the newest checkpoint before it. The loop goes backwards,
             // so the previous checkpoint serves until the loop has passed it.
             let before = match checkpoint.take() {
@@ -268,9 +272,9 @@ impl Erasing {
     }
 
     /// Records that the sweeps of these erasures have reached the end of the log.
-    pub fn swept(&self, scan: Scan, erasures: &[UserErasure]) -> Result<()> {
+    pub fn swept(&self, pass: Pass, erasures: &[UserErasure]) -> Result<()> {
         let done: Vec<_> =
-            erasures.iter().map(|erasure| Change::Note(swept_note(erasure), Some(scan as Seq))).collect();
+            erasures.iter().map(|erasure| Change::Note(swept_note(erasure), Some(pass as Seq))).collect();
         done.chunks(PAGE).try_for_each(|changes| self.store.clean(changes))
     }
 }

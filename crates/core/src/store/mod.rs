@@ -58,7 +58,7 @@ mod skipping;
 pub use amended::trim_with_amendments;
 pub use cleanup::{compact, expire, expired_before, forget_removals, is_forgettable};
 pub use copy::copy;
-pub use erasing::{Erasing, Scan, Swept, UserErasure};
+pub use erasing::{Erasing, Pass, Swept, UserErasure};
 pub use error::{Result, StoreError};
 pub use index::{Change, Indexer, Lookup, Plan, replies::index_replies};
 pub use intercepted::Intercepted;

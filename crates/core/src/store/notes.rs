@@ -94,7 +94,7 @@ impl Note {
     }
 
     /// The log no longer has the items that this user's erasure at the time `at` covers. The value is the
-    /// [`Scan`](super::Scan) that has looked for them.
+    /// [`Pass`](super::Pass) that has looked for them.
     #[must_use]
     pub fn swept(user: UserId, at: Timestamp) -> Self {
         Self([&[SWEPT][..], &user.0.to_be_bytes(), &at.0.to_be_bytes()].concat())

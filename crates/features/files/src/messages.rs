@@ -11,7 +11,7 @@
 //!
 //! | source | needed for |
 //! | --- | --- |
-//! | items as they are stored | a message that is recalled before a reader of the log gets to it |
+//! | items as they are stored or swept | a message that is recalled before a reader of the log gets to it, and system messages to an erased user |
 //! | the durable reader of the log | messages that were stored just before a crash |
 //! | changes of records | uses that end at different nodes at the same time |
 //! | a scan of all uses | whatever a node has missed |
@@ -115,7 +115,7 @@ impl Files {
 
     /// Reviews files when their records, or those of their uses, change.
     async fn follow_uses(&self) {
-        let mut watch = self.hub.watch(&[Table::FILE_USES, Table::FILES, Table::ERASURES], Duration::ZERO);
+        let mut watch = self.hub.watch(&[Table::FILE_USES, Table::FILES], Duration::ZERO);
         loop {
             let changed = watch.next().await;
             follow::ready(&self.hub).await;
@@ -131,11 +131,10 @@ impl Files {
 
         let mut changed_uses = Vec::new();
         for (table, owner, name) in records {
-            match (table, name.parse()) {
-                (Table::FILE_USES, _) => changed_uses.push((owner, name)),
-                (Table::FILES, Ok(id)) => self.review(id).await?,
-                // An erasure also covers the system messages that others have sent to its user.
-                _ => self.scan_request.notify_one(),
+            if table == Table::FILE_USES {
+                changed_uses.push((owner, name));
+            } else if let Ok(id) = name.parse() {
+                self.review(id).await?;
             }
         }
 
