@@ -31,35 +31,45 @@ pub(crate) enum Blocking {
 }
 
 pub(crate) async fn set_blocked(session: Arc<Session>, other: Arc<str>, blocking: Blocking) -> Result {
-    let known = blocked_users(&session, Some(&other)).await?;
-    if blocking == Blocking::Block && known.len() >= MAX_BLOCKS && !known.contains(&other) {
-        let why = format!("a user can block at most {MAX_BLOCKS} others");
-        return Err(ClientError::new(Code::NotAllowed, why));
-    }
-
     let user = session.client.user.clone();
-    let other = user.sibling(&other).map_err(|bad| ClientError::field("user", bad))?;
+    let other = sibling(&session, &other)?;
     match blocking {
-        Blocking::Block => session.hub.block(user, vec![other]).await?,
+        Blocking::Block => {
+            check_room_for_block(&session, other.clone()).await?;
+            session.hub.block(user, vec![other]).await?;
+        }
         Blocking::Unblock => session.hub.unblock(user, vec![other]).await?,
     }
     Ok(Response::Answer(Answer::Done))
 }
 
+async fn check_room_for_block(session: &Session, other: UserKey) -> Result<()> {
+    let blocked = blocked_users(session).await?;
+    if blocked.len() >= MAX_BLOCKS && !blocked.iter().any(|id| **id == *other.id()) {
+        let why = format!("a user can block at most {MAX_BLOCKS} others");
+        return Err(ClientError::new(Code::NotAllowed, why));
+    }
+    Ok(())
+}
+
 pub(crate) async fn blocks(session: Arc<Session>) -> Result {
-    Ok(Response::Fields(json!({ "users": blocked_users(&session, None).await? })))
+    Ok(Response::Fields(json!({ "users": blocked_users(&session).await? })))
 }
 
 pub(crate) async fn is_blocked(session: Arc<Session>, other: Arc<str>) -> Result {
-    let blocked = blocked_users(&session, Some(&other)).await?.contains(&other);
+    let user = session.client.user.clone();
+    let other = sibling(&session, &other)?;
+    let blocked =
+        session.hub.read(move |view| read::permissions::has_blocked(view, &user, other.id())).await?;
     Ok(Response::Fields(json!({ "blocked": blocked })))
 }
 
-/// The users whom the session's user has blocked. Checks first that `other` is a valid id.
-async fn blocked_users(session: &Session, other: Option<&str>) -> Result<Vec<Arc<str>>> {
-    if let Some(other) = other {
-        session.client.user.sibling(other).map_err(|bad| ClientError::field("user", bad))?;
-    }
+/// The user whom the field `user` names.
+fn sibling(session: &Session, id: &str) -> Result<UserKey> {
+    session.client.user.sibling(id).map_err(|bad| ClientError::field("user", bad))
+}
+
+async fn blocked_users(session: &Session) -> Result<Vec<Arc<str>>> {
     let user = session.client.user.clone();
     Ok(session.hub.read(move |view| read::blocks(view, &user)).await?)
 }
