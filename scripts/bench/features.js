@@ -57,7 +57,10 @@ const programs = values.baseline ? [binary, resolve(values.baseline)] : [binary]
 const sites = programs.flatMap((program, index) =>
   [size, GROWTH * size].map((size) => new Installation({ program, size, seed, isBaseline: index > 0 })),
 );
-const removeSites = () => Promise.all(sites.map((site) => site.remove()));
+
+/** A signal and the end of the run can both ask for it. @type {Promise<unknown> | undefined} */
+let removal;
+const removeSites = () => (removal ??= Promise.all(sites.map((site) => site.remove())));
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => removeSites().finally(() => process.exit(1)));
 
 /** @type {import('./features/report.js').Result[]} */

@@ -100,7 +100,7 @@ export const POLLING = { name: 'polling', open: PollingSession.open };
 export const SINGLE_REQUEST = {
   name: 'single request',
   // Each counts towards the user's limit of new sessions.
-  maxCalls: 4,
+  maxCalls: 3,
   async open({ site, me }) {
     const headers = { authorization: `Bearer ${await site.token(me)}` };
     return { call: async (frame) => expectSuccess(await postJson(`${site.node.url}/v1/request`, frame, headers)) };
