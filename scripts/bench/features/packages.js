@@ -65,7 +65,8 @@ function interpreted(name, words) {
 
 export const PACKAGES = [
   NODE,
-  interpreted('PHP package', ['php', join(import.meta.dirname, 'package.php')]),
+  // PHP's input is a socket, on which it would wait for only 60 s.
+  interpreted('PHP package', ['php', '-d', 'default_socket_timeout=-1', join(import.meta.dirname, 'package.php')]),
   interpreted('Python package', ['python3', '-B', join(import.meta.dirname, 'package.py')]),
 ];
 
