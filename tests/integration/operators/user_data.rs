@@ -269,6 +269,7 @@ async fn an_erasure_needs_no_lists_in_an_old_store_and_a_purge_finds_what_came_l
     erase(&east, "ann", [&east, &west]).await;
     check_erasure(west, "ann", &logs[1]).await;
     let east = east.restart_after(|data| append_late(data, &logs[0])).await;
+    until("east serves", async || east.hub.is_ready()).await;
 
     // The command fails because west is down, but east is purged.
     let data = east.data().display().to_string();

@@ -143,10 +143,13 @@ impl Health {
     }
 }
 
+/// The short id of a user, a message, and for a call the time of its ring.
+type Notified = (u64, MessageId, Option<Timestamp>);
+
 #[derive(Default)]
 pub(super) struct Outcomes {
     latest: Mutex<RecentMap<UserId, VecDeque<Recent>, USERS>>,
-    notified: Mutex<RecentMap<(u64, MessageId, Option<Timestamp>), bool, REMEMBERED_NOTIFICATIONS>>,
+    notified: Mutex<RecentMap<Notified, bool, REMEMBERED_NOTIFICATIONS>>,
     /// In the order of [`Service::ALL`].
     pub health: Mutex<[Health; 4]>,
 }
