@@ -1,5 +1,5 @@
 /**
- * Whom a group call can ring, and who has declined. Pure. It is loaded with the call's panel.
+ * Lists the members who can be rung into a group call, and those who have declined. Pure.
  */
 
 import { fold } from './fold.js';

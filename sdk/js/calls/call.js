@@ -86,8 +86,8 @@ export class Call extends EventTarget {
   }
 
   /**
-   * The other user. In a group call, the one who has rung this user, or else the caller: null in one's own. For an outgoing call for two in
-   * a group, it is null until the group has been read.
+   * The other user. In a group call, it is the user who rang this one, or the caller if nobody did. It is null in a
+   * group call that this user started. For an outgoing call for two in a group, it is null until the group is loaded.
    */
   get peer() {
     return this.#view.caller ?? (this.kind === PRIVATE ? this.target : this.#otherMember);

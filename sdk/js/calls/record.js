@@ -74,7 +74,7 @@ export function readRecord(message, { user, now, ring = DEFAULT_RING }) {
 }
 
 /**
- * Whether a user has declined a ring of a group call, or has had a seat since it began.
+ * Whether a user has declined a ring, or has been in the call since the ring began.
  *
  * @param {string | null} user
  * @param {import('./rings.js').Ring} ring

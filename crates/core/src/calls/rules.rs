@@ -18,7 +18,7 @@ use std::time::Duration;
 
 /// An answer at the last ring needs time to arrive.
 pub(super) const MAX_AGE_FOR_ANSWER: Duration = RING.saturating_add(Duration::from_secs(5));
-/// After this time, a call gives out neither seats nor credentials, and counts as over even without an end.
+/// An older call refuses joins and relay credentials. It counts as over even if its record has no end.
 pub(super) const MAX_AGE_FOR_RELAY: Duration = HOUR.saturating_mul(12);
 
 pub(super) const NOT_IN_CALL: Refused = Refused::NotAllowed("this device does not take part in the call");
