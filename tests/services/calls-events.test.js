@@ -97,6 +97,32 @@ site.test('a group call counts for those whom it awaits, and its event names its
   assert.equal((await recentUsage(app.node, { app })).callMinutes, Math.max(1, Math.ceil(event.seconds / 60)));
 });
 
+for (const count of [0, 40]) {
+  site.test(`a ring makes a call unread again, also below ${count} read messages`, CALLS, async (app) => {
+    const users = await devices(app, 'ann', 'bo', 'cy', 'di');
+    const [ann, bo, cy, di] = users;
+    await app.createGroup('lesson', ['ann', 'bo', 'cy', 'di']);
+    const call = await RawCall.dial(site, ann, LESSON, { ring: [] });
+    const { seat } = await call.take(bo, 'join', { seat: newId() });
+    for (let index = 0; index < count; index++) await bo.say(LESSON, `message ${index}`);
+    for (const user of users) await user.ok({ t: 'read', ...LESSON });
+
+    await call.take(ann, 'end', { seat: call.id });
+    await call.take(bo, 'ring', { seat, ring: ['ann', 'cy', 'di'] });
+    assert.deepEqual(await unread(...users), [1, 0, 1, 1]);
+
+    await call.take(di, 'refuse');
+    await bo.say(LESSON, 'Nobody?');
+    await call.take(bo, 'end', { seat });
+    assert.deepEqual(await unread(...users), [2, 0, 2, 1]);
+    assert.equal((await cy.ok({ t: 'conversation', ...LESSON })).conversation.first_unread, call.id);
+
+    await cy.ok({ t: 'read', ...LESSON });
+    await callPlain(app.node, 'messages/delete', { conversation: 'lesson', id: call.id }, { app });
+    assert.deepEqual(await unread(...users), [1, 0, 0, 1]);
+  });
+}
+
 const erase = (app, id) => callPlain(app.node, 'users/erase', { id }, { app });
 const listedCall = async (app, place) => (await callPlain(app.node, 'messages/list', place, { app })).messages[0].call;
 const namesIn = ({ people }) => people.map(({ user }) => user);
@@ -172,5 +198,28 @@ site.test(
     await ann.say(LESSON, 'Where are you?');
     await site.settled();
     assert.deepEqual(reported(), [['cy', 1, undefined]]);
+  },
+);
+
+site.test(
+  'a later ring has no event of `unread`, and does not use up that of the next message',
+  { ...CALLS, 'hooks': ['unread'], 'webhooks.unread_delay': SHORT_DELAY },
+  async (app) => {
+    const [ann, bo] = await devices(app, 'ann', 'bo', 'cy');
+    await app.createGroup('lesson', ['ann', 'bo', 'cy']);
+    const reported = () => entriesOf(site.receiver.accepted.splice(0)).map(({ user, unread }) => [user, unread]);
+
+    const call = await RawCall.dial(site, ann, LESSON, { ring: ['bo'] });
+    await call.take(bo, 'refuse');
+    await bo.ok({ t: 'read', ...LESSON });
+    await call.take(ann, 'ring', { seat: call.id, ring: ['bo', 'cy'] });
+    assert.deepEqual(reported(), [['bo', 1]]);
+
+    await ann.say(LESSON, 'Where are you?');
+    await site.settled();
+    assert.deepEqual(reported().sort(), [
+      ['bo', 2],
+      ['cy', 2],
+    ]);
   },
 );

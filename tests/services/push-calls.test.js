@@ -101,15 +101,17 @@ test('a group call notifies those whom it rings, until they join, decline or mis
   await cy.ok({ t: 'call_refuse', ...record, reason: 'declined' });
   for (const phone of [bos, cys]) assert.deepEqual(await shown(phone), ['Handled on another device.', 'read', 0]);
 
-  // Cy has read and deleted the record by now.
-  await cy.ok({ t: 'read', kind: 3, target: 'lesson' });
+  // Both have read the record by now, and Cy has deleted it.
+  const ed = await connect(t, node, 'ed', { device: 'desk' });
+  for (const user of [cy, ed]) await user.ok({ t: 'read', kind: 3, target: 'lesson' });
   await cy.ok({ t: 'hide', ...record });
-  await bo.ok({ t: 'call_ring', ...record, seat, ring: ['cy'] });
+  await bo.ok({ t: 'call_ring', ...record, seat, ring: ['cy', 'ed'] });
   assert.deepEqual((await shown(cys)).slice(0, 2), ['Voice call', 'audio']);
+  assert.deepEqual(await shown(eds), ['Voice call', 'audio', 1]);
 
   await ann.ok({ t: 'call_end', ...record, seat: message.id, reason: 'hangup' });
   await bo.ok({ t: 'call_end', ...record, seat, reason: 'hangup' });
-  assert.deepEqual(await shown(dis), ['Missed call', true, 1]);
+  for (const phone of [dis, eds]) assert.deepEqual(await shown(phone), ['Missed call', true, 1]);
   assert.deepEqual(await shown(cys), ['Missed call', true, 0]);
   await settled(node);
   assert.deepEqual(

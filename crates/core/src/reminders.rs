@@ -128,7 +128,8 @@ impl Receiver<'_> {
         if marks.covers(message.id) || !self.deserves_reminder(&message)? {
             return Ok(None);
         }
-        let has_reminded = |row: &Row| self.has_reminded(row, &message);
+        // A record that a later ring has made unread again has had no reminder for that.
+        let has_reminded = |row: &Row| Ok(!marks.covers(row.item) && self.has_reminded(row, &message)?);
         if read::has_unread_before(view, conversation_id, reader, &marks, &message, &has_reminded)? {
             return Ok(None);
         }
@@ -152,9 +153,16 @@ impl Receiver<'_> {
         let Some(earlier) = Shown::new(self.view).message(row.conversation, self.reader, row.message)? else {
             return Ok(false);
         };
-        Ok(self.deserves_reminder(&earlier)?
+        Ok(!self.was_rung_only_later(&earlier)
+            && self.deserves_reminder(&earlier)?
             && !self.have_settings_changed(&earlier, later)?
             && !self.has_answered(&earlier, later)?)
+    }
+
+    /// Whether an unread message is a group call that did not ring the user when it was dialled.
+    fn was_rung_only_later(&self, item: &Item) -> bool {
+        let first_rung = item.message().and_then(|record| record.marks.call.as_ref()?.ring.as_ref());
+        first_rung.is_some_and(|users| users.iter().all(|user| **user != *self.reader.user().id()))
     }
 
     /// Whether a membership, mute, block or ban has changed after the reminder for `earlier` was due, and

@@ -50,8 +50,8 @@ pub trait Notifier: Send + Sync {
     /// A visible page of `user` has acknowledged everything that `cursor` covers.
     fn seen(&self, user: UserId, cursor: &Vector);
 
-    /// Notifies those whom a call rings, without `push.delay`. This node has just stored its `record`, or the
-    /// latest of the record's amendments. Returns at once. A repetition has no effect.
+    /// Notifies the users whom this node has just rung, without `push.delay`. `record` is that of the call,
+    /// with its amendments. Returns at once. A repetition has no effect.
     fn ring(self: Arc<Self>, record: &Item);
 }
 

@@ -39,7 +39,7 @@ pub(crate) use expiry::{Check, Hearing, Liveness};
 pub(crate) use invitations::Invitations;
 pub use record::{Call, Change, Exit, is_end, is_first_end};
 pub use rings::Ring;
-pub use rules::{Asker, Decision};
+pub use rules::{Asker, Decision, Forward};
 pub use seats::{Seat, Seats, VIDEO_SEATS, VOICE_SEATS, capacity};
 pub use summary::{Outcome, Summary};
 

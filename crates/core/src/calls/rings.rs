@@ -1,8 +1,8 @@
-//! Whom a group call rings. The record names the users whom its caller has chosen. Later, each seat can ring
-//! further members, and those who have left, declined or missed the call.
+//! Whom a group call rings. Its record names the users whom the caller has chosen. Anybody in the call can
+//! then ring further members, also those who have left, declined or missed it.
 //!
-//! Only a user's latest ring counts. The user has *reacted* to it by declining it, or by a seat that was not
-//! left before it.
+//! Only a user's latest ring counts. The user has *reacted* to it by declining it, or by being in the call at
+//! some time since it began.
 
 use super::{
     RING, Refusal, SeatId,
@@ -11,7 +11,7 @@ use super::{
     seats::{Seats, capacity},
 };
 use crate::{
-    log::{Amend, Item},
+    log::{Amend, Amendment},
     model::Timestamp,
     refused::Refused,
 };
@@ -36,9 +36,8 @@ pub struct Ring {
 impl Ring {
     /// The ring that an amendment adds to a running call.
     #[must_use]
-    pub fn of(item: &Item) -> Option<Self> {
-        let amendment = item.amendment().filter(|amendment| amendment.locks)?;
-        let Amend::Expansion(keys) = &amendment.change else { return None };
+    pub fn in_amendment(amendment: &Amendment) -> Option<Self> {
+        let (Amend::Expansion(keys), true) = (&amendment.change, amendment.locks) else { return None };
         keys.iter().find_map(|(key, seat)| Self::parse(key.strip_prefix(RING_PREFIX)?, seat.as_deref()?))
     }
 

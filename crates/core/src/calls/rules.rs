@@ -51,18 +51,22 @@ pub enum Decision {
     /// It gives this seat credentials for the relay.
     GrantRelay(SeatId),
     /// It passes on a signal.
-    Forward {
-        /// The seat that sends it.
-        from: SeatId,
-        /// The seat that gets it.
-        to: SeatId,
-        /// The device of that seat.
-        device: DeviceId,
-        /// The signal.
-        data: Content,
-    },
+    Forward(Forward),
     /// It tells its peers that this seat is alive.
     KeepAlive(SeatId),
+}
+
+/// A signal from one seat to another.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Forward {
+    /// The seat that sends it.
+    pub from: SeatId,
+    /// The seat that gets it.
+    pub to: SeatId,
+    /// The device of that seat.
+    pub device: DeviceId,
+    /// The signal.
+    pub data: Content,
 }
 
 impl Asker<'_> {
@@ -112,12 +116,8 @@ impl Call {
             Step::Signal(to, data) => {
                 let from = self.own_seat(seats, asker)?;
                 let receiver = self.receiver(seats, from, *to)?;
-                Ok(Decision::Forward {
-                    from,
-                    to: receiver.id,
-                    device: receiver.device.clone(),
-                    data: data.clone(),
-                })
+                let device = receiver.device.clone();
+                Ok(Decision::Forward(Forward { from, to: receiver.id, device, data: data.clone() }))
             }
         }
     }

@@ -107,7 +107,7 @@ fn signals_and_credentials_are_only_for_the_calling_and_the_selected_device() {
     let mut story = Story::connected();
     let (anns, bos) = (story.call.id, story.call.callee_seat());
     let forward = |from, to, device: &str| {
-        Ok(Decision::Forward { from, to, device: device.into(), data: Content::empty() })
+        Ok(Decision::Forward(Forward { from, to, device: device.into(), data: Content::empty() }))
     };
     assert_eq!(story.take(CALLING, signal()), forward(anns, bos, "phone"));
     assert_eq!(story.take(PHONE, signal()), forward(bos, anns, "web"));

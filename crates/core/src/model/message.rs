@@ -21,8 +21,8 @@ impl Flags {
     pub const STORED: Self = Self(2);
     /// Reaches connected sessions only and is never stored.
     pub const STATUS: Self = Self(4);
-    /// Only in the [row](crate::store::Row) of a message: it is the record of a call. The bit of
-    /// [`Self::STATUS`] is free there, because status messages have no rows.
+    /// Only in a [row](crate::store::Row): its item is the record of a call, or rings a user into one. The
+    /// bit of [`Self::STATUS`] is free there, because status messages have no rows.
     pub const CALL: Self = Self::STATUS;
     /// Mentions somebody.
     pub const MENTIONED: Self = Self(8);

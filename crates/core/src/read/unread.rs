@@ -10,6 +10,8 @@
 //!
 //! A message with several copies counts once. The record of a call counts only for a user whom it
 //! [awaits](crate::calls::Call::awaits). Its row has a flag, so no other message has to be loaded for that.
+//! A [ring](crate::calls::Ring) into a running group call makes the record unread again. It is found by its
+//! second row, which has the same flag.
 
 use super::{
     View,
@@ -25,6 +27,7 @@ use crate::{
     model::{Clock, ConversationId, Flags, Message, MessageId, UserKey},
     store::{Checkpoint, HistoryRow, Result, Row, ScanOrder, Seq, What},
 };
+use std::collections::BTreeSet;
 
 /// Counting stops here. Clients show "999+".
 pub const MAX_UNREAD: usize = 1_000;
@@ -116,6 +119,9 @@ fn count<'a>(
     let first_page = rows.next()?.unwrap_or_default();
     let is_sufficient = match rows.position() {
         Some(next) => has_all_unread(view, conversation, read, &first_page, next)?,
+        None if may_have_rings(reader, &first_page) => {
+            has_all_unread(view, conversation, read, &first_page, MessageId(0))?
+        }
         None => true,
     };
 
@@ -125,6 +131,10 @@ fn count<'a>(
         counter.add_stored_after(&checkpoint_before_unread(view, reader, read)?)?;
     }
     Ok(counter)
+}
+
+fn may_have_rings(reader: Reader<'_>, messages: &[HistoryRow]) -> bool {
+    reader.group().is_some() && messages.iter().any(|(_, row)| row.flags.has(Flags::CALL))
 }
 
 /// Returns `true` if `page`, the newest rows of a conversation, contains all unread messages. `next` is the
@@ -180,6 +190,14 @@ fn is_unread(reader: Reader<'_>, read: &Vector, row: &Row) -> bool {
         && !read.covers(row.item)
 }
 
+/// Whether a second row is that of an unread ring of the reader. A ring is written in the name of its user.
+fn is_unread_ring(reader: Reader<'_>, read: &Vector, row: &Row) -> bool {
+    row.what == What::Amendment
+        && row.flags.has(Flags::CALL)
+        && reader.has_sent(row)
+        && !read.covers(row.item)
+}
+
 /// Collects the unread messages of one conversation.
 struct Counter<'a> {
     view: View<'a>,
@@ -190,7 +208,7 @@ struct Counter<'a> {
     reader: Reader<'a>,
     read: &'a Vector,
     unread: Unread,
-    /// The unread messages, newest first.
+    /// The unread messages, newest first. The records that only a ring has made unread come last.
     rows: Vec<Row>,
     /// The number of records of calls that were loaded, and did not count.
     settled_calls: usize,
@@ -214,10 +232,12 @@ impl<'a> Counter<'a> {
     fn add_stored_after(&mut self, start: &Checkpoint) -> Result<()> {
         let Self { view, conversation, reader, read, .. } = *self;
         // This filter applies only to second rows. `add` filters the pages.
-        let is_unread_late =
-            |row: &Row| row.what == What::Late && reader.may_see(row) && is_unread(reader, read, row);
+        let is_wanted = |row: &Row| match row.what {
+            What::Late => reader.may_see(row) && is_unread(reader, read, row),
+            _ => is_unread_ring(reader, read, row),
+        };
         let mut rows =
-            StoredAfter::new(view, conversation, reader.ids(), start, Some(&is_unread_late), MAX_UNREAD)?;
+            StoredAfter::new(view, conversation, reader.ids(), start, Some(&is_wanted), MAX_UNREAD)?;
 
         let mut rows_read = 0;
         while self.unread.count < MAX_UNREAD
@@ -230,23 +250,43 @@ impl<'a> Counter<'a> {
             rows_read += page.len();
             self.add(&page)?;
         }
-        Ok(())
+        self.add_rung(&rows.changes)
     }
 
     /// Counts a page of messages, newest first. A message is unread only if all its copies are.
     fn add(&mut self, page: &[HistoryRow]) -> Result<()> {
         for copies in copies(page) {
             let copies = ranked(copies.filter(|row| self.reader.may_see(row)));
-            if self.unread.count < MAX_UNREAD
-                && copies.iter().all(|row| is_unread(self.reader, self.read, row))
-                && let Some(row) = self.view.first_seen(self.reader, copies)?
-                && !self.is_hidden(row)?
-                && !self.skips_call(row)?
-            {
-                self.unread.count += 1;
-                self.unread.first = Some(row.message);
-                self.rows.push(row.clone());
+            if copies.iter().all(|row| is_unread(self.reader, self.read, row)) {
+                self.add_unread(copies)?;
             }
+        }
+        Ok(())
+    }
+
+    /// Counts the calls of these unread rings, unless their records are counted already.
+    fn add_rung(&mut self, rings: &[Row]) -> Result<()> {
+        let mut calls: BTreeSet<_> = rings.iter().map(|ring| ring.message).collect();
+        calls.retain(|id| self.rows.iter().all(|row| row.message != *id));
+
+        for id in calls {
+            let rows = self.view.rows_of(self.conversation, id)?;
+            let is_record = |row: &&Row| row.flags.has(Flags::CALL) && !row.flags.has(Flags::RECALLED);
+            self.add_unread(ranked(rows.iter().filter(is_record).filter(|row| self.reader.may_see(row))))?;
+        }
+        Ok(())
+    }
+
+    /// Counts the message with these ranked copies, unless the user does not see it, or it is a settled call.
+    fn add_unread(&mut self, copies: Vec<&Row>) -> Result<()> {
+        if self.unread.count < MAX_UNREAD
+            && let Some(row) = self.view.first_seen(self.reader, copies)?
+            && !self.is_hidden(row)?
+            && !self.skips_call(row)?
+        {
+            self.unread.count += 1;
+            self.unread.first = Some(self.unread.first.map_or(row.message, |first| first.min(row.message)));
+            self.rows.push(row.clone());
         }
         Ok(())
     }

@@ -2,7 +2,7 @@
 
 use super::amendments;
 use crate::{
-    calls::Call,
+    calls::{Call, Ring},
     hash::{Map, Set, map, set},
     log::{Body, Changes, Fact, FactKey, GroupSetting, Item, RecallKey, Table, Vector, dismissal},
     model::{Conversation, Flags, Kind, MessageId, RecalledAs, Timestamp, UserKey},
@@ -123,14 +123,22 @@ impl Log {
     /// The unread ones among the messages that are `shown`, and whether each mentions the user.
     pub fn unread(&self, user: &UserKey, of: &Conversation, shown: &Messages<'_>) -> Vec<(MessageId, bool)> {
         let read = self.reads.get(&(user.clone(), of.clone())).cloned().unwrap_or_default();
+        let is_new = |item: &Item| {
+            !read.covers(item.id)
+                && !item.is_imported()
+                && item
+                    .message()
+                    .is_some_and(|message| message.from != *user && message.flags.has(Flags::COUNTED))
+        };
+        let rings_again = |record: &Item| {
+            self.amendments_of(record).any(|item| {
+                let ring = item.amendment().and_then(Ring::in_amendment);
+                !read.covers(item.id) && ring.is_some_and(|ring| *ring.user == *user.id())
+            })
+        };
         let is_unread = |(_, copies): &(&MessageId, &Vec<&Arc<Item>>)| {
             copies.iter().all(|item| {
-                !self.recalled.contains(&item.concerned().recall_key())
-                    && !read.covers(item.id)
-                    && !item.is_imported()
-                    && item
-                        .message()
-                        .is_some_and(|message| message.from != *user && message.flags.has(Flags::COUNTED))
+                !self.recalled.contains(&item.concerned().recall_key()) && (is_new(item) || rings_again(item))
             })
         };
 
@@ -146,8 +154,11 @@ impl Log {
         let Some(first) = copies.iter().min_by_key(|item| item.id) else { return false };
         let Some(record) = first.message().filter(|message| message.is_call()) else { return false };
 
-        let all = self.amendments.iter().map(|(_, item)| item);
-        let own: Vec<_> = all.filter(|item| item.erased_by() == first.erased_by()).cloned().collect();
-        Call::of(record, &own).is_some_and(|call| !call.awaits(user.id()))
+        let amendments: Vec<_> = self.amendments_of(first).cloned().collect();
+        Call::of(record, &amendments).is_some_and(|call| !call.awaits(user.id()))
+    }
+
+    fn amendments_of(&self, message: &Item) -> impl Iterator<Item = &Arc<Item>> {
+        self.amendments.iter().map(|(_, item)| item).filter(|item| item.erased_by() == message.erased_by())
     }
 }

@@ -79,24 +79,26 @@ impl Topic for CallRequest {
                 Ok(Some(Request::Dial(invitation.record(device, relays))))
             }
             Self::Step(conversation, id, mut seat, step) => {
-                match &step {
-                    // A call that runs while calls are turned off still gets its end.
-                    Step::End { .. } | Step::Remove(_) | Step::Expire => {}
-                    Step::Answer | Step::Join | Step::Relay => check_route(session)?,
-                    Step::Ring(users) => {
-                        check_route(session)?;
-                        check_ring(session, users, false)?;
-                    }
-                    Step::Get | Step::Refuse(_) | Step::Select(_) | Step::Signal(..) | Step::KeepAlive => {
-                        check_enabled(session)?;
-                    }
-                }
+                check_step(session, &step)?;
                 // As with a message, nobody can choose the id of another user's seat.
                 if step == Step::Join {
                     seat = seat.map(|cid| MessageId::of(&session.client.user, cid));
                 }
                 Ok(Some(Request::Call { conversation, id, device, seat, step }))
             }
+        }
+    }
+}
+
+fn check_step(session: &Session, step: &Step) -> Result<()> {
+    match step {
+        // A call that runs while calls are turned off still gets its end.
+        Step::End { .. } | Step::Remove(_) | Step::Expire => Ok(()),
+        Step::Answer | Step::Join | Step::Relay => check_route(session),
+        // Only the record tells whether the call has video, so the state machine checks the lower limit.
+        Step::Ring(users) => check_route(session).and_then(|()| check_ring(session, users, false)),
+        Step::Get | Step::Refuse(_) | Step::Select(_) | Step::Signal(..) | Step::KeepAlive => {
+            check_enabled(session)
         }
     }
 }

@@ -103,7 +103,7 @@ fn rung_at(
     let seats = call.seats();
 
     let recipients = |item: &Arc<Item>| {
-        let ring = Ring::of(item).filter(|_| item.at() == at)?;
+        let ring = item.amendment().and_then(Ring::in_amendment).filter(|_| item.at() == at)?;
         let mut digest = Digest::of(&record)?;
         let kind = CallKind::of(&digest.message)?;
         let user = digest.message.from.sibling(&ring.user).ok()?;

@@ -7,7 +7,7 @@ mod changes;
 mod signs;
 
 use crate::{
-    calls::{self, Asker, Call, Decision, Invitation, Pass, Reason, Signal, Step},
+    calls::{self, Asker, Call, Decision, Invitation, Reason, Step},
     log::Item,
     model::{CallMark, Content, Conversation, DeviceId, Flags, Marks, MessageId, NodeId, UserId, UserKey},
     read::calls::{CallQuery, Extra, FoundCall},
@@ -202,36 +202,28 @@ impl Replica {
         decision: Decision,
         mut peers: Vec<UserKey>,
     ) -> Result<Attempt, Refused> {
-        let CallRequest { caller, user, conversation, id } = request;
         let Stored { record, call, .. } = stored;
         let answer = match decision {
             Decision::Show => CallAnswer::Record(record.clone()).into(),
             Decision::Confirm => Answer::Done,
-            Decision::Write(change) => return self.change_call(turn, request, stored, &change),
             Decision::Admit(seat, None) => {
                 CallAnswer::Seated { seat, record: record.clone(), connects: false }.into()
             }
-            Decision::Admit(seat, Some(join)) => return self.give_seat(turn, request, stored, (seat, &join)),
-            Decision::Ring(rings) => return self.ring_into_call(turn, request, stored, (&rings, peers)),
-            Decision::GrantRelay(seat) => {
-                self.hear_seat(turn, call, seat);
-                let pass = Pass { user: user.clone(), conversation: conversation.clone(), id, seat };
-                CallAnswer::MayRelay { pass, relays: call.mark.relays.clone() }.into()
-            }
-            Decision::Forward { from, to, device, data } => {
-                self.hear_seat(turn, call, from);
-                let seats = call.mark.is_group().then_some((from, to));
-                let to = peers.pop().ok_or(Refused::CallOver)?;
-                self.broadcast_signal(turn, Signal { to, device, id, data, seats });
+            Decision::GrantRelay(seat) => self.grant_relay(turn, request, call, seat).into(),
+            Decision::Forward(forward) => {
+                self.forward(turn, call, forward, peers.pop().ok_or(Refused::CallOver)?);
                 Answer::Done
             }
             Decision::KeepAlive(seat) => {
-                self.hear_seat(turn, call, seat);
-                self.broadcast_sign(turn, id, seat);
+                self.keep_alive(turn, call, seat);
                 Answer::Done
             }
+
+            Decision::Write(change) => return self.change_call(turn, request, stored, &change),
+            Decision::Admit(seat, Some(join)) => return self.give_seat(turn, request, stored, (seat, &join)),
+            Decision::Ring(rings) => return self.ring_into_call(turn, request, stored, (&rings, peers)),
         };
-        Ok(reply(turn, caller, answer))
+        Ok(reply(turn, request.caller, answer))
     }
 
     fn look_up_call(&self, turn: &Turn, request: CallRequest<'_>, extra: Extra) -> Attempt {

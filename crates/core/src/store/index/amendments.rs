@@ -7,6 +7,7 @@
 
 use super::{Change, Planner};
 use crate::{
+    calls::Ring,
     log::{Amend, Amendment, Concerned},
     model::{ConversationId, Flags, MessageId},
     store::{Result, Row, Seq, What},
@@ -61,7 +62,8 @@ impl Planner<'_> {
 
         if amendment.is_for_group() {
             // Only the item tells who sees the amendment. The flag `DIRECTED` makes readers load it.
-            let row = Row { what: What::Amendment, flags: Flags::DIRECTED, ..row };
+            let flags = Flags::DIRECTED.with(Flags::CALL, Ring::in_amendment(amendment).is_some());
+            let row = Row { what: What::Amendment, flags, ..row };
             self.changes.push(Change::History(second, row));
         } else {
             // For the user who has made the amendment, and for the other user if it is sent there too.

@@ -5,10 +5,10 @@
 
 use super::Stored;
 use crate::{
-    calls::{Call, Check, Hearing, SeatId, Signal, Step},
-    model::{MessageId, UserId},
+    calls::{Call, Check, Forward, Hearing, Pass, SeatId, Signal, Step},
+    model::{UserId, UserKey},
     replica::{
-        Caller, Effect, Frame, Replica, Request, Turn,
+        CallAnswer, Caller, Effect, Frame, Replica, Request, Turn,
         requests::{Attempt, CallRequest},
     },
 };
@@ -19,9 +19,13 @@ const CHECKS_AT_ONCE: usize = crate::small_in_tests(100, 2);
 
 impl Replica {
     /// Sends a signal to all peers, and to its device if that is connected to this node.
-    pub(super) fn broadcast_signal(&self, turn: &mut Turn, signal: Signal) {
-        let signal = Arc::new(signal);
-        let frame = match signal.seats {
+    pub(super) fn forward(&mut self, turn: &mut Turn, call: &Call, forward: Forward, receiver: UserKey) {
+        let Forward { from, to, device, data } = forward;
+        self.hear_seat(turn, call, from);
+
+        let seats = call.mark.is_group().then_some((from, to));
+        let signal = Arc::new(Signal { to: receiver, device, id: call.id, data, seats });
+        let frame = match seats {
             Some(seats) => Frame::SeatSignal(seats, signal.clone()),
             None => Frame::Signal(signal.clone()),
         };
@@ -31,11 +35,25 @@ impl Replica {
         self.deliver_signal(turn, &signal);
     }
 
-    /// Tells all peers that a seat is alive.
-    pub(super) fn broadcast_sign(&self, turn: &mut Turn, call: MessageId, seat: SeatId) {
+    /// Notes that a seat is alive, and tells all peers.
+    pub(super) fn keep_alive(&mut self, turn: &mut Turn, call: &Call, seat: SeatId) {
+        self.hear_seat(turn, call, seat);
         for peer in self.replication.linked() {
-            turn.send(peer, Frame::SeatAlive(call, seat));
+            turn.send(peer, Frame::SeatAlive(call.id, seat));
         }
+    }
+
+    /// Lets a seat use the relay.
+    pub(super) fn grant_relay(
+        &mut self,
+        turn: &Turn,
+        CallRequest { user, conversation, id, .. }: CallRequest<'_>,
+        call: &Call,
+        seat: SeatId,
+    ) -> CallAnswer {
+        self.hear_seat(turn, call, seat);
+        let pass = Pass { user: user.clone(), conversation: conversation.clone(), id, seat };
+        CallAnswer::MayRelay { pass, relays: call.mark.relays.clone() }
     }
 
     /// A peer has passed on a signal. `seats` are its sender and its receiver in a group call.
