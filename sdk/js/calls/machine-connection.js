@@ -24,6 +24,7 @@
  * @property {(item: object) => void} send to the other side
  * @property {(now: number) => void} requestRelay `relayArrived` follows
  * @property {() => boolean} needsScreenSection
+ * @property {() => boolean} hearsAnybody whether sound arrives in any pair of this device
  */
 
 /**
@@ -200,11 +201,18 @@ export class Connection {
     return Math.min(this.#restartAt, this.hasFailed ? Infinity : this.#failAt);
   }
 
+  /**
+   * A device that hears somebody else has a network. So the other side has lost its own, and begins the restart. Or one
+   * of the two is overloaded, which a restart would make worse.
+   */
+  get #restartsForStall() {
+    return this.path === 'stalled' && this.#stalledRounds < MAX_STALLED_ROUNDS && !this.#listener.hearsAnybody();
+  }
+
   get #restartAt() {
     if (this.#awaits !== 'nothing') return Infinity;
 
-    const isFailing = this.path === 'down' || (this.path === 'stalled' && this.#stalledRounds < MAX_STALLED_ROUNDS);
-    if (isFailing) return this.#restartNotBefore;
+    if (this.path === 'down' || this.#restartsForStall) return this.#restartNotBefore;
     return this.#isOfferer && !this.#hasScreenSection && this.#listener.needsScreenSection() ? 0 : Infinity;
   }
 }

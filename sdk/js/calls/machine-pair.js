@@ -24,6 +24,7 @@ import { Connection } from './machine-connection.js';
  * @typedef {object} Listener
  * @property {(effect: import('./machine.js').Effect) => void} effect
  * @property {(now: number) => void} requestRelay
+ * @property {() => boolean} hearsAnybody
  */
 
 /** What a side sends until it says otherwise. @type {Media} */
@@ -50,7 +51,7 @@ export class Pair {
   #closeAt = Infinity;
 
   /** @param {number} now @param {Other} other @param {Media} local @param {Listener} listener */
-  constructor(now, other, local, { effect, requestRelay }) {
+  constructor(now, other, local, { effect, requestRelay, hearsAnybody }) {
     this.#other = other;
     this.#isScreenApart = other.isGroup;
     this.channel.resume(now);
@@ -59,6 +60,7 @@ export class Pair {
       effect: (each) => effect(each.do === 'testSession' ? each : { ...each, seat: other.seat }),
       send: (item) => this.channel.send(item),
       requestRelay,
+      hearsAnybody,
       needsScreenSection: () => this.#needsScreenSection,
     });
   }

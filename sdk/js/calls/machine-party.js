@@ -47,9 +47,10 @@ export class Party {
   /** When a seat without an open pair gives the node its next sign of life. */
   #signOfLifeAt = 0;
 
-  /** @param {import('./machine-pair.js').Listener} listener */
+  /** @param {Omit<import('./machine-pair.js').Listener, 'hearsAnybody'>} listener */
   constructor(listener) {
-    this.#listener = listener;
+    const hearsAnybody = () => this.#open.some(({ connection }) => connection.path === 'flowing');
+    this.#listener = { ...listener, hearsAnybody };
   }
 
   /** Whether there has ever been another seat. */

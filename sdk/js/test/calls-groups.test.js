@@ -255,6 +255,31 @@ test('each restart uses credentials that were requested for it', async () => {
   assert.ok(issued(bo).every((name) => !before.includes(name)));
 });
 
+test('a pause in one pair causes no restart, but a device that hears nobody restarts all its pairs at once', async () => {
+  const { world, ann, bo, cy } = await lesson({ seated: 3 });
+  const rounds = (device) => device.connections.map(({ local }) => local.round);
+  await world.pass(5000);
+
+  bo.cannotReach = cy;
+  await world.pass(3000);
+  bo.cannotReach = undefined;
+  await world.pass(1000);
+  assertTogether(ann, bo, cy);
+  assert.deepEqual(rounds(bo), [1, 1]);
+
+  // Bo answers the offers of Ann, and makes those for Cy.
+  bo.changeAddress();
+  await world.pass(4500);
+  assertTogether(ann, bo, cy);
+  assert.deepEqual(
+    [rounds(bo), rounds(ann)],
+    [
+      [2, 2],
+      [2, 1],
+    ],
+  );
+});
+
 test('a closed tab, a reload, and a hang-up before the node has answered each leave the seat', async () => {
   const { world, ann, bo, cy, di, ed } = await lesson({ seated: 4 });
   bo.browser.dispatchEvent(new Event('pagehide'));
