@@ -37,7 +37,7 @@ test('eight people hear each other', { skip }, async () => {
   const { group, people } = await lesson(8);
   const [caller, ...others] = people;
 
-  for (const person of people) await person.run((person) => person.useNarrowSound());
+  for (const person of people) await person.run((person) => person.useCheapSound());
 
   await caller.ring(group, [], { video: false });
   for (const person of others) {
@@ -45,13 +45,14 @@ test('eight people hear each other', { skip }, async () => {
     await until(() => person.run(({ call }) => call.participants.every(({ state }) => state === 'connected')));
   }
 
-  // The 56 streams saturate two cores, so single ones pause now and then. Listening more often would add to that.
-  const hasHeardAll = (person, users) => Math.min(...users.map((user) => person.sensesFor(user, 1000).sounds)) >= 10;
-  const listen = (person) => {
-    const users = people.filter((other) => other !== person).map(({ user }) => user);
-    return until(() => person.run(hasHeardAll, users), `${person.user} has heard all others`);
-  };
-  await Promise.all(people.map(listen));
+  // All send all the time. They listen in turns, because two cores cannot also play the 56 streams.
+  for (const person of people) {
+    await person.receives(
+      people.filter((other) => other !== person),
+      { video: false },
+    );
+    await person.run((person) => person.stopListening());
+  }
   await leave(...people);
 });
 

@@ -13,6 +13,17 @@ const GROUP_INTERVAL_MS = 200;
 /** What arrives of each other user of a group call. @type {Map<string, Senses>} */
 const sensesByUser = new Map();
 
+/** G.711 costs least, but Firefox sends it only in short packets. @param {string} sdp of the other side */
+function askForCheapSound(sdp) {
+  const withoutFeedback = sdp.replaceAll(/^a=.*transport-(wide-)?cc.*\r\n/gm, '');
+  if (navigator.userAgent.includes('Firefox')) {
+    const opus = 'maxplaybackrate=8000;maxaveragebitrate=64000;cbr=1;ptime=120\r\na=ptime:120';
+    return withoutFeedback.replace(/useinbandfec=1.*/, opus);
+  }
+  const g711First = withoutFeedback.replace(/^(m=audio \S+ \S+)(.*?) 0\b/m, '$1 0$2');
+  return g711First.replace(/^a=rtpmap:0 .*/m, '$&\r\na=ptime:60');
+}
+
 window.person = {
   seen,
   selectedPaths,
@@ -30,6 +41,11 @@ window.person = {
     return sensesByUser.getOrInsertComputed(user, () => new Senses(stream, intervalMs));
   },
 
+  stopListening() {
+    for (const senses of sensesByUser.values()) senses.stop();
+    sensesByUser.clear();
+  },
+
   useLightDevices() {
     const { mediaDevices } = navigator;
     const open = mediaDevices.getUserMedia;
@@ -37,13 +53,12 @@ window.person = {
       open({ audio: audio && RAW_SOUND, video: video && SMALL_PICTURE });
   },
 
-  /** Sends sound of telephone quality in few packets, so that two cores can carry the 56 streams of eight people. */
-  useNarrowSound() {
+  /** Sends sound that is cheap to encode, in few packets. Otherwise, two cores cannot carry eight people. */
+  useCheapSound() {
     const { prototype } = RTCPeerConnection;
     const { setRemoteDescription } = prototype;
     prototype.setRemoteDescription = function ({ type, sdp }) {
-      const narrow = 'useinbandfec=0;maxplaybackrate=8000;maxaveragebitrate=8000;ptime=120\r\na=ptime:120';
-      return setRemoteDescription.call(this, { type, sdp: sdp.replace(/useinbandfec=1.*/, narrow) });
+      return setRemoteDescription.call(this, { type, sdp: askForCheapSound(sdp) });
     };
   },
 

@@ -44,6 +44,8 @@ export class Senses {
 
   #currentStream;
   #intervalMs;
+  #looking;
+  #isStopped = false;
   #heardAt = 0;
   #picture = '';
   #video = document.body.appendChild(document.createElement('video'));
@@ -57,7 +59,13 @@ export class Senses {
     // Painting would cost more than decoding.
     this.#video.hidden = true;
     this.#listen();
-    setInterval(() => this.#look(), LOOK_EVERY_MS);
+    this.#looking = setInterval(() => this.#look(), LOOK_EVERY_MS);
+  }
+
+  stop() {
+    this.#isStopped = true;
+    clearInterval(this.#looking);
+    this.#video.srcObject = null;
   }
 
   get isSilent() {
@@ -68,6 +76,8 @@ export class Senses {
     let before = { energy: 0, seconds: 0 };
     for (;;) {
       await pause(this.#intervalMs);
+      if (this.#isStopped) return;
+
       const stream = this.#currentStream();
       if (this.#video.srcObject !== stream) this.#video.srcObject = stream;
 
