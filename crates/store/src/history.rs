@@ -6,14 +6,24 @@
 use crate::{
     Embedded,
     codec::{List, Position, inbox_position},
-    pending::Query,
+    pending::{Generation, LastRow, Query},
 };
 use fjall::Readable as _;
 use hongyan_core::{
     model::{MessageId, UserId},
     store::{HistoryRow, Result, Row, ScanOrder, Seq},
 };
-use std::ops::RangeInclusive;
+use std::{
+    iter,
+    ops::{
+        Bound::{self, Excluded, Included},
+        RangeInclusive,
+    },
+    sync::Arc,
+};
+
+const FIRST: Position = (MessageId(0), 0);
+const LAST: Position = (MessageId::MAX, Seq::MAX);
 
 impl Embedded {
     pub(crate) fn inbox_rows(&self, user: UserId, after: Seq, upto: Seq, limit: usize) -> Result<Vec<Row>> {
@@ -51,9 +61,10 @@ impl Embedded {
             return Ok(page);
         }
 
-        let (pending, snapshot) = self.pending.read(query, || self.db.snapshot());
+        let of_tables = || (self.pending.last_rows.get(query.list), self.db.snapshot());
+        let (pending, (last, snapshot)) = self.pending.read(query, of_tables);
         let mut pending = pending.into_iter().peekable();
-        let mut tables = self.table_rows(&snapshot, query);
+        let mut tables = self.stored_rows(&snapshot, query, last)?;
         let mut next_stored = tables.next().transpose()?;
 
         while page.len() < query.limit {
@@ -79,18 +90,62 @@ impl Embedded {
         Ok(page)
     }
 
-    /// The rows of the tables in the range and order of a query.
-    fn table_rows(
+    /// The rows of the tables in the range and order of a query. If `last` has the list's last row, the tables
+    /// are searched only for rows before it.
+    fn stored_rows(
         &self,
         snapshot: &fjall::Snapshot,
         query: &Query,
-    ) -> impl Iterator<Item = Result<(Position, Row)>> {
+        last: std::result::Result<LastRow, Generation>,
+    ) -> Result<impl Iterator<Item = Result<(Position, Row)>>> {
         let Query { list, order, .. } = *query;
-        let keyspace = &self.keyspaces[list.keyspace()];
-        let keys = list.key(*query.positions.start())..=list.key(*query.positions.end());
-        let mut rows = snapshot.range(keyspace, keys);
+        let (start, end) = query.positions.clone().into_inner();
+        let last = match last {
+            Ok(last) => Some(last),
+            Err(generation) if order == ScanOrder::Descending && end == LAST => {
+                Some(self.learn_last_row(snapshot, list, generation)?)
+            }
+            Err(_) => None,
+        };
 
-        let in_order = std::iter::from_fn(move || match order {
+        let (first_row, searched_end) = match last {
+            Some(None) => (None, None),
+            Some(Some(last)) if last.0 < start => (None, None),
+            Some(Some(last)) if last.0 <= end && order == ScanOrder::Descending => {
+                (Some(Ok((*last).clone())), Some(Excluded(last.0)))
+            }
+            Some(Some(_)) | None => (None, Some(Included(end))),
+        };
+        let search = move |end| self.table_rows(snapshot, list, (Included(start), end), order);
+        Ok(first_row.into_iter().chain(searched_end.into_iter().flat_map(search)))
+    }
+
+    fn learn_last_row(
+        &self,
+        snapshot: &fjall::Snapshot,
+        list: List,
+        generation: Generation,
+    ) -> Result<LastRow> {
+        let mut rows =
+            self.table_rows(snapshot, list, (Included(FIRST), Included(LAST)), ScanOrder::Descending);
+        let last = rows.next().transpose()?.map(Arc::new);
+        self.pending.last_rows.remember(list, last.clone(), generation);
+        Ok(last)
+    }
+
+    /// Searches the tables for the rows of a list between two positions.
+    fn table_rows(
+        &self,
+        snapshot: &fjall::Snapshot,
+        list: List,
+        (start, end): (Bound<Position>, Bound<Position>),
+        order: ScanOrder,
+    ) -> impl Iterator<Item = Result<(Position, Row)>> {
+        let keyspace = &self.keyspaces[list.keyspace()];
+        let key = |position| list.key(position);
+        let mut rows = snapshot.range(keyspace, (start.map(key), end.map(key)));
+
+        let in_order = iter::from_fn(move || match order {
             ScanOrder::Ascending => rows.next(),
             ScanOrder::Descending => rows.next_back(),
         });

@@ -148,8 +148,9 @@ impl View<'_> {
 
         let mut items = self.log_rows(LOG, after.max(self.trimmed) + 1, upto, &is_wanted);
         // A replacement that is not wanted still hides its item.
+        let is_fact = |row: &[u8]| codec::read_item_id(row).is_ok_and(|id| id.series.facts);
         let mut facts = self
-            .log_rows(FACT_LOG, after + 1, upto, |_| true)
+            .log_rows(FACT_LOG, after + 1, upto, |row| is_wanted(row) || !is_fact(row))
             .filter(|row| !row.as_ref().is_ok_and(|(seq, item)| self.is_trimmed(*seq, item)));
         let mut next_item = items.next().transpose()?;
         let mut next_fact = facts.next().transpose()?;

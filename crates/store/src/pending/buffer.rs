@@ -74,6 +74,11 @@ impl Buffer {
         (self.rows.len() - 1) as u32
     }
 
+    /// Whether it changes this list.
+    pub(super) fn has(&self, list: List) -> bool {
+        self.lists.contains_key(&list)
+    }
+
     /// The last batch whose changes it contains.
     pub(super) const fn last(&self) -> BatchId {
         self.last

@@ -198,7 +198,7 @@ fn ingest(
         write_table(keyspace, index, &sealed)?.finish()?;
     }
 
-    pending.release();
+    pending.release(&sealed);
     let last = sealed.last().number;
     drop(sealed);
 

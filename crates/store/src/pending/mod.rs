@@ -18,6 +18,7 @@
 
 mod buffer;
 mod ingestion;
+mod last_rows;
 #[cfg(test)]
 mod tests;
 
@@ -25,6 +26,7 @@ use crate::codec::{BatchId, HISTORY, INBOX, List, ListChange, Position};
 use buffer::Buffer;
 use hongyan_core::store::{Row, ScanOrder, Seq};
 pub(crate) use ingestion::Ingester;
+pub(crate) use last_rows::{Generation, LastRow, LastRows};
 use parking_lot::RwLock;
 use std::{iter::Peekable, ops::RangeInclusive, sync::Arc};
 
@@ -70,13 +72,14 @@ struct Buffers {
 /// The buffers, shared by the writer, the readers and the thread that ingests.
 pub(crate) struct Pending {
     buffers: RwLock<Buffers>,
+    pub(crate) last_rows: LastRows,
     /// See [`Options::buffer`](crate::Options::buffer).
     size: u64,
 }
 
 impl Pending {
     pub(crate) fn new(size: u64) -> Self {
-        Self { buffers: RwLock::default(), size }
+        Self { buffers: RwLock::default(), last_rows: LastRows::default(), size }
     }
 
     /// Adds the changes of a committed batch. Readers see all of them or none.
@@ -129,7 +132,8 @@ impl Pending {
     }
 
     /// Removes the sealed buffer. Its rows must be in the tables.
-    fn release(&self) {
+    fn release(&self, sealed: &Buffer) {
+        self.last_rows.forget(sealed);
         self.buffers.write().sealed = None;
     }
 }

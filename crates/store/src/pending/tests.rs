@@ -1,7 +1,7 @@
 use super::ingestion::write_table;
 use crate::{
     Embedded, Options,
-    codec::{HISTORY, INBOX, RECORD_PREFIX},
+    codec::{HISTORY, INBOX, List, RECORD_PREFIX},
 };
 use fjall::AbstractTree as _;
 use hongyan_core::{
@@ -113,6 +113,8 @@ fn a_crash_at_any_step_of_an_ingestion_loses_nothing() {
         store.ingest();
         chat.talk(&store, 8);
         chat.trim(&store, 9);
+        // The store remembers the last rows of the tables, which the ingestion outdates.
+        chat.check(&store);
         let sealed = store.pending.seal();
         // Recalls and deletes rows of the tables and of the sealed buffer.
         chat.talk(&store, 6);
@@ -128,7 +130,7 @@ fn a_crash_at_any_step_of_an_ingestion_loses_nothing() {
             }
         }
         if step >= Released {
-            store.pending.release();
+            store.pending.release(&sealed);
         }
         chat.check(&store);
         // Closing writes no pending rows, so it leaves the same files as a crash.
@@ -143,6 +145,21 @@ fn a_crash_at_any_step_of_an_ingestion_loses_nothing() {
         drop(store);
         chat.check(&open(directory.path()));
     }
+}
+
+#[test]
+fn a_last_row_that_was_read_before_an_ingestion_is_not_remembered_after_it() {
+    let directory = tempfile::tempdir().unwrap();
+    let store = open(directory.path());
+    let list = List::Messages(ConversationId::of(Kind::Private, "app", "ann", "bo"));
+    let mut chat = Chat::new();
+    chat.talk(&store, 3);
+
+    let before = store.pending.last_rows.get(list).unwrap_err();
+    store.ingest();
+    store.pending.last_rows.remember(list, None, before);
+    chat.check(&store);
+    assert!(store.pending.last_rows.get(list).is_ok_and(|last| last.is_some()));
 }
 
 #[test]
