@@ -151,11 +151,12 @@ impl<'a> Lister<'a> {
         Ok(Self { view, user, reader: view.reader(user)?, summaries: Summaries::read(view, user)? })
     }
 
-    /// Passes each conversation with a message to `each`, in no particular order.
-    fn places(&self, mut each: impl FnMut(Place)) -> Result<()> {
+    /// Passes each conversation with a message to `each`, in no particular order. For a group, it also passes
+    /// which messages the user receives.
+    fn places(&self, mut each: impl FnMut(Place, Option<&Access>)) -> Result<()> {
         self.summaries.for_each(self.view, |id, summary| {
             if let Some(newest) = summary.newest.filter(|newest| !summary.removed.covers(newest.item)) {
-                each(Place { newest: newest.message, id, conversation: summary.conversation.clone() });
+                each(Place { newest: newest.message, id, conversation: summary.conversation.clone() }, None);
             }
         })?;
 
@@ -164,7 +165,10 @@ impl<'a> Lister<'a> {
             let last_rows = self.view.store.last_messages(&ids, self.view.end.seq)?;
             for (group, last_rows) in groups.iter().zip(last_rows.chunks(2)) {
                 if let Some(newest) = self.newest_in_group(group, last_rows)? {
-                    each(Place { newest, id: group.id, conversation: group.conversation.clone() });
+                    each(
+                        Place { newest, id: group.id, conversation: group.conversation.clone() },
+                        Some(&group.access),
+                    );
                 }
             }
         }
@@ -216,7 +220,7 @@ impl<'a> Lister<'a> {
         let mut newest = BinaryHeap::new();
         // The newest message of the conversations that do not fit into the order.
         let mut dropped = None;
-        self.places(|place| {
+        self.places(|place, _| {
             if settings.pinned.contains(&place.conversation) {
                 pinned.push(place);
             } else if place.newest < before {
@@ -339,6 +343,21 @@ impl<'a> Lister<'a> {
             }
         }
         Prefetched::items_at(self.view.store, &seqs)?.and_last_pages(&homes, self.view.end.seq, FIRST_ROWS)
+    }
+
+    /// Counts the unread messages of a conversation, unless the user has removed it from the list.
+    fn count_unread(
+        &self,
+        place: &Place,
+        access: Option<&Access>,
+        summary: Option<Summary>,
+    ) -> Result<Unread> {
+        let read = summary.as_ref().map_or_default(|summary| summary.read.clone());
+        let was_removed = summary.as_ref().is_some_and(|summary| !summary.removed.is_empty());
+        if was_removed && self.candidate(place, summary)?.is_none() {
+            return Ok(Unread::default());
+        }
+        count_unread(self.view, place.id, self.reader.within(access), &read)
     }
 
     /// Loads the last message of a conversation, and counts its unread ones.
@@ -526,20 +545,19 @@ fn sum_unread(view: View<'_>, user: &UserKey, is_included: impl Fn(&Conversation
     let lister = Lister::new(view, user)?;
 
     let mut places = Vec::new();
-    lister.places(|place| {
-        if is_included(&place.conversation) {
-            places.push(place);
+    lister.places(|place, access| {
+        if is_included(&place.conversation) && access.is_none_or(|access| access.changes.is_member()) {
+            places.push((place, access.cloned()));
         }
     })?;
     // The newest conversations are the most likely to reach the limit.
-    places.sort_unstable_by(|a, b| b.cmp(a));
+    places.sort_unstable_by(|(a, _), (b, _)| b.cmp(a));
 
     let mut total = Unread::default();
     for places in places.chunks(ROWS) {
-        for candidate in lister.candidates(places)?.into_iter().flatten() {
-            let received = candidate.received();
-            let reader = lister.reader.within(received.as_ref());
-            let unread = count_unread(view, candidate.id, reader, &candidate.summary.read)?;
+        let ids: Vec<_> = places.iter().map(|(place, _)| place.id).collect();
+        for ((place, access), summary) in places.iter().zip(lister.summaries.get(view, &ids)?) {
+            let unread = lister.count_unread(place, access.as_ref(), summary)?;
             total.count += unread.count;
             total.partial |= unread.partial;
             if total.count >= MAX_UNREAD {
