@@ -271,7 +271,7 @@ impl Replica {
         self.hand_over_streams(turn);
 
         if self.refused.is_none() {
-            self.writer.advance(turn, self.clock.last(), self.replication.met());
+            self.writer.advance(turn, self.clock.last(), self.replication.met(), self.replication.is_ready());
         }
         self.replication.advance(turn, &self.recent, &self.writer.stored);
 

@@ -42,6 +42,9 @@ use std::{
 const PER_PEER: usize = crate::small_in_tests(256, 4);
 /// A batch takes no further items from a stream once it has this many bytes of it.
 const BYTES_PER_PEER: usize = 1 << 20;
+/// While the node has no users yet, both limits are this many times as high. A batch then has half of a stream's
+/// window, and the peer sends the other half while it is written.
+const COPY_FACTOR: usize = crate::small_in_tests(16, 2);
 
 /// The items that are on their way to the disk, and the vectors that describe the disk.
 #[derive(Debug)]
@@ -323,7 +326,9 @@ impl Writer {
 
     /// Accepts queued items of peers, a limited number of each stream. Drops those that have already arrived
     /// from another peer. Without space for messages, a stream waits at the first item that is not a fact.
-    fn accept_waiting(&mut self, items: &mut Vec<Arc<Item>>) {
+    fn accept_waiting(&mut self, items: &mut Vec<Arc<Item>>, has_users: bool) {
+        let factor = if has_users { 1 } else { COPY_FACTOR };
+        let is_full = |count, bytes| count == factor * PER_PEER || bytes >= factor * BYTES_PER_PEER;
         let space = self.space;
         let fits = |item: &Item| space == Space::Free || space == Space::Reserve && item.id.series.facts;
         for queue in self.waiting.values_mut() {
@@ -334,7 +339,7 @@ impl Writer {
                     Received::Item(item) if self.accepted.covers(item.id) => {
                         queue.bytes -= item.bytes().len();
                     }
-                    Received::Item(item) if count == PER_PEER || bytes >= BYTES_PER_PEER || !fits(&item) => {
+                    Received::Item(item) if is_full(count, bytes) || !fits(&item) => {
                         queue.received.push_front(Received::Item(item));
                         break;
                     }
@@ -363,7 +368,14 @@ impl Writer {
     ///
     /// * `last_timestamp`: the latest timestamp of the node's clock. The store has to remember it.
     /// * `nodes`: the nodes with which this one has been linked.
-    pub fn advance(&mut self, turn: &mut Turn, last_timestamp: Timestamp, nodes: &BTreeSet<NodeId>) {
+    /// * `has_users`: whether the node has caught up after its start.
+    pub fn advance(
+        &mut self,
+        turn: &mut Turn,
+        last_timestamp: Timestamp,
+        nodes: &BTreeSet<NodeId>,
+        has_users: bool,
+    ) {
         // The store dates positions of the log (checkpoints) with `at`, and these times never fall. So if the
         // node's time and the system clock disagree, the earlier one is safe.
         let at = turn.now.min(turn.system);
@@ -376,7 +388,7 @@ impl Writer {
         }
 
         let mut items = std::mem::take(&mut self.next);
-        self.accept_waiting(&mut items);
+        self.accept_waiting(&mut items, has_users);
         let has_caught_up = self.progress == Progress::CaughtUp;
         let has_work = !items.is_empty() || !self.skipped.is_empty() || has_caught_up || self.must_read;
         if !has_work {

@@ -2,7 +2,7 @@
 //!
 //! The end of the log is indexed only when it has become too long to be read for each search, so an idle node
 //! writes nothing. New items are indexed without pauses, so the index keeps up with chat. *Old* items, from
-//! before the node's start, get only a small share of the CPU while chat is busy.
+//! before the node began to serve users, get only a small share of the CPU while chat is busy.
 //!
 //! A purge removes the documents of deleted messages from the index files. A *removal* is an item that
 //! deletes content, such as a recall. The index lists removals, so that a purge knows where to look.
@@ -73,7 +73,7 @@ impl Turns {
     /// Returns the gap to fill next.
     ///
     /// `gaps` are sorted by position. `end` is the current end of the log, and `old_end` is its end when the
-    /// node started.
+    /// node began to serve users.
     fn next(&mut self, gaps: &[(Seq, Seq)], old_end: Seq, end: Seq) -> Option<(Seq, Seq)> {
         let at_end = gaps.last().filter(|(_, upto)| *upto == end);
         let before = &gaps[..gaps.len() - usize::from(at_end.is_some())];
@@ -105,8 +105,8 @@ pub(super) struct Indexer {
     /// When the last part with old messages was finished, and how long it has taken.
     last_old_part: (Instant, Duration),
     tail: Tail,
-    /// The end of the log at the start.
-    old_end: Seq,
+    /// The end of the log when the node began to serve users.
+    pub old_end: Seq,
     /// `retention.purge`.
     purge_interval: Duration,
     /// When the last complete purge began. `None` until it is read from the index.

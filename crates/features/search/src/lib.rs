@@ -162,10 +162,11 @@ impl Search {
         Ok(damaged)
     }
 
-    /// Whether the background work has seen the whole log, and has nothing left to do.
+    /// Whether the background work has seen the whole log, and has nothing left to do. It does not
+    /// begin until the node serves users.
     #[must_use]
     pub fn is_current(&self) -> bool {
-        !self.enabled || *self.done.lock() == Some(self.state())
+        !self.enabled || !self.hub.is_ready() || *self.done.lock() == Some(self.state())
     }
 
     /// The number of items that the index lacks, if searches can miss messages because of that.
@@ -183,6 +184,10 @@ impl Search {
     /// Keeps the index up to date. Never returns.
     pub async fn run(self: Arc<Self>) {
         let job = self.hub.jobs().register("search_index").lasting(hongyan_core::time::DAY);
+        // A node that copies the log serves users sooner if it builds its index afterwards.
+        hongyan_hub::follow::ready(&self.hub).await;
+        self.indexer.lock().old_end = self.hub.end();
+
         let mut pause = Duration::ZERO;
         loop {
             let run = job.due(pause).await;
