@@ -17,6 +17,7 @@
 //! | a scan of all uses | whatever a node has missed |
 
 use super::{Files, Result, uses::PAGE};
+use futures_util::FutureExt as _;
 use hongyan_core::{
     files::{
         removals,
@@ -210,6 +211,9 @@ impl Files {
 
     async fn scan_uses(&self) -> Result<()> {
         self.wait_for_index().await?;
+        // This scan also serves the requests up to now. At a start, each source makes one.
+        let _ = self.scan_request.notified().now_or_never();
+
         // The copies of one file are spread over all pages, so the reviews come last.
         let mut files = BTreeSet::new();
         let mut after: Option<(UserKey, Arc<str>)> = None;
