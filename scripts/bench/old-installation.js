@@ -2,7 +2,7 @@
  * What each read and each job costs in an old installation, while users send `--rate` messages a second. Linux only.
  *
  *     cargo build --release --workspace
- *     TEST_HONGYAN=target/release/hongyan node scripts/bench/old-installation.js [--messages 3000000,30000000] [--directory PATH] [--postgres]
+ *     TEST_HONGYAN=target/release/hongyan node scripts/bench/old-installation.js [--messages 3000000,30000000] [--directory PATH] [--postgres] [--baseline PROGRAM]
  *
  * `hongyan-fill` (tools/fill) has to be beside the program. It writes a year of chat into a store of each size: 100,000
  * users, groups of 3 to 10,000 members, English and Chinese texts of 120 bytes, read marks, recalls and erasures. With
@@ -13,9 +13,11 @@
  * message ends the benchmark. The node has a lower priority than this script, so that the latency is that of the node.
  * The job `new node` stores its data in TMPDIR. Give it a disk of its own, because its writes delay the fsyncs of the
  * measured node. `--derive` then damages a derived table, and measures its repair. Figures are the minimum, median and
- * maximum of `--rounds`, and the ratio of the median to that of the first size.
+ * maximum of `--rounds`, and the ratio of the median to that of the first size. `--baseline` first measures another
+ * program, which needs its own `hongyan-fill`. The ratios are then to that program.
  */
 
+import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { startChat } from './old-installation/chat.js';
 import { Installation } from './old-installation/installation.js';
@@ -35,6 +37,7 @@ const { values } = parseArgs({
     seconds: { type: 'string', default: '10' },
     jobs: { type: 'string', default: Object.keys(JOBS).join(',') },
     directory: { type: 'string' },
+    baseline: { type: 'string' },
     derive: { type: 'boolean', default: false },
     postgres: { type: 'boolean', default: false },
   },
@@ -83,9 +86,11 @@ async function measureReads(installation) {
   });
 }
 
-for (const messages of values.messages.split(',').map(Number)) {
-  console.log(`\n${messages.toLocaleString('en')} messages`);
-  const installation = new Installation({ messages, users, directory: values.directory, postgres: values.postgres });
+/** @param {number} messages @param {string} [baseline] */
+async function measure(messages, baseline) {
+  console.log(`\n${messages.toLocaleString('en')} messages${baseline ? ', baseline' : ''}`);
+  const { directory, postgres } = values;
+  const installation = new Installation({ messages, users, directory, postgres, baseline });
   try {
     print('fill', [await installation.fill()]);
     await measureReads(installation);
@@ -98,4 +103,12 @@ for (const messages of values.messages.split(',').map(Number)) {
   } finally {
     await installation.remove();
   }
+}
+
+for (const messages of values.messages.split(',').map(Number)) {
+  if (values.baseline) {
+    firstMedians.clear();
+    await measure(messages, resolve(values.baseline));
+  }
+  await measure(messages);
 }

@@ -12,7 +12,7 @@ import { KEY } from '../../../tests/support/server-api.js';
  * @typedef {object} Interface
  * @property {string} name
  * @property {(scene: Scene) => Promise<Client>} open
- * @property {number} [maxCalls] in a round
+ * @property {number} [maxCalls] the most calls that it can make in a round
  */
 
 /** Sends an HTTP request that has to succeed. @param {string | URL} url @param {RequestInit} [options] */
@@ -84,7 +84,7 @@ export class PollingSession {
   }
 }
 
-/** A request is a frame, here and in the next two. @type {Interface} */
+/** A request is a frame. That also holds for polling and single requests. @type {Interface} */
 export const WEBSOCKET = {
   name: 'WebSocket',
   async open({ site, me }) {
@@ -129,7 +129,7 @@ export const RONGCLOUD_SDK = {
   },
 };
 
-/** A request is a path and its fields. Nodes that are older than the packages also accept this. @type {Interface} */
+/** A request is a path and its fields. Unlike the packages, this works with any release. @type {Interface} */
 export const SIGNED_HTTP = {
   name: 'signed HTTP',
   open: async ({ site }) => ({ call: ([path, fields]) => site.api(path, fields) }),
@@ -154,5 +154,5 @@ export const COMMAND = {
   open: async ({ site }) => ({ call: (words) => site.command(Array.isArray(words) ? words : words.split(' ')) }),
 };
 
-/** An interface for rows with steps of their own. A request is the promise of their result. @param {string} name @returns {Interface} */
+/** For rows whose `request` does the work itself, and returns a promise. @param {string} name @returns {Interface} */
 export const ownSteps = (name) => ({ name, open: async () => ({ call: (result) => result }) });

@@ -32,7 +32,7 @@ const statFields = (path) => readProc(path)?.split(') ')[1].split(' ');
 /** @param {Map<string, number>} times */
 const sum = (times) => times.values().reduce((total, ms) => total + ms, 0);
 
-/** Counts on when the node restarts. */
+/** Its total includes the earlier processes of a node that has restarted. */
 export class CpuMeter {
   /** The latest time of each thread and process that it has seen. @type {Map<string, number>} */
   #threads = new Map();

@@ -4,8 +4,8 @@
  * All calls are prepared first, and one warms the caches. A round then makes its calls one after the other, and waits
  * until the node has finished their background work. Its time is the node's CPU time, minus that of an idle node.
  *
- * The cheaper of two rounds counts. This leaves out the work that a node does once for thousands of calls, such as a
- * merge of the store or a new part of the search index. sustained.js measures that.
+ * There are two rounds, and the result is the lower time. So it lacks the work that a node does once in thousands of
+ * calls, such as a merge of the store's tables. sustained.js measures that work.
  */
 
 import assert from 'node:assert/strict';
@@ -80,7 +80,7 @@ async function timeRow(scene, { feature, via }) {
   const times = [];
   while (calls.length > 0) times.push(await timeRound(scene, feature, calls.splice(0, perRound)));
 
-  // Compared after the subtraction, a round that had to wait for a core would seem cheap.
+  // The idle time is subtracted only afterwards, because it is too high for a round that had to wait for a core.
   const [{ used, idle }] = times.toSorted((a, b) => a.used - b.used);
   return Math.max(0, used - idle) / perRound;
 }

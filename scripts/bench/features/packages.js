@@ -1,8 +1,9 @@
 /**
  * The three packages for back ends, as interfaces.
  *
- * A request is a method such as `users.put`, its positional arguments, and its named ones as Node.js spells them.
- * package.php and package.py read one from each line of their input, and print its answer or its error as a line.
+ * A request names a method and its arguments, such as `['users.put', ['ann'], { name: 'Ann' }]`. The names are those of
+ * the package for Node.js. package.php and package.py read a request from each line of their input. For each, they print
+ * a line with the answer or the error.
  */
 
 import { spawn } from 'node:child_process';

@@ -32,16 +32,18 @@ export async function ready(node) {
 }
 
 export class Installation {
-  node = createNode();
+  node;
   /** @type {(() => Promise<void>)[]} */
   #cleanups = [];
   #settings;
   #seed = 1;
 
-  /** @param {{messages: number, users: number, directory?: string, postgres: boolean}} settings */
+  /** @param {{messages: number, users: number, directory?: string, postgres: boolean, baseline?: string}} settings */
   constructor(settings) {
     this.#settings = settings;
-    if (settings.directory && !settings.postgres) this.node.data = resolve(settings.directory, `${settings.messages}`);
+    this.node = createNode(settings.baseline);
+    const name = `${settings.messages}${settings.baseline ? '-baseline' : ''}`;
+    if (settings.directory && !settings.postgres) this.node.data = resolve(settings.directory, name);
     // The benchmark starts each job itself.
     const off = ['STORE_SCRUB', 'RETENTION_PURGE', 'LIMITS_READ_TIME'].map((name) => [`HONGYAN_${name}`, '0']);
     Object.assign(this.node.environment, Object.fromEntries(off), { HONGYAN_NODE: NODE });

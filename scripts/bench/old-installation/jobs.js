@@ -68,7 +68,7 @@ function link({ node }, name) {
 
 /** Starts an empty node, and waits until it has the log. @param {Installation} installation */
 async function addNode(installation) {
-  const node = createNode();
+  const node = createNode(installation.node.binary);
   Object.assign(node.environment, link(installation, 'new'));
   try {
     await node.start();

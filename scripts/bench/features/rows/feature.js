@@ -4,17 +4,18 @@
 
 /**
  * @typedef {object} Options
- * @property {(scene: Scene) => unknown} [setUp] runs once. `prepare` gets its result, or else `request`
- * @property {(scene: Scene, shared: any) => unknown} [prepare] runs once for each call. `request` gets its result
+ * @property {(scene: Scene) => unknown} [setUp] runs once, before all calls. Its result goes to `prepare`, if there is
+ *   one, and otherwise to `request`
+ * @property {(scene: Scene, shared: any) => unknown} [prepare] runs before each call. Its result goes to `request`
  * @property {string | number} [page] the field of the answer that has to be a full page
  * @property {number} [pageSize] default: `PAGE`
- * @property {(answer: any) => unknown} [check] has to be truthy, for an answer that could succeed without the work
+ * @property {(answer: any) => unknown} [check] whether the answer shows that the node has done the work
  * @property {string} [user] who makes the request. Default: a busy user
- * @property {import('../clients.js').Interface[]} [via] its interfaces, if not all of its table have it
- * @property {number} [calls] in a round
- * @property {boolean} [once] whether it is one call in all, without a warm-up
- * @property {number} [lag] the ms after which its background work has begun
- * @property {number} [preparationLag] the same for its preparation
+ * @property {import('../clients.js').Interface[]} [via] the interfaces that have it. Default: all of its table
+ * @property {number} [calls] the number of calls in a round
+ * @property {boolean} [once] whether it is called only once, without a warm-up
+ * @property {number} [lag] how long the node can wait before it begins the background work of a call, ms
+ * @property {number} [preparationLag] the same for the background work of `setUp` and `prepare`
  */
 
 /**
