@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { until } from '../support/wait.js';
-import { PUBLIC, Site, seconds } from './support/apps.js';
+import { PUBLIC, Site, group, seconds } from './support/apps.js';
 import { post } from './support/devices.js';
 import { say, to } from './support/wire.js';
 
@@ -45,6 +45,26 @@ site.test('a repeated reply is one message, which the devices of both users get'
   assert.deepEqual([second.id, second.dup], [first.id, true]);
   for (const user of [ann, bo]) await user.next(({ m }) => m?.id === first.id);
   assert.equal((await bo.messages(to('ann'))).length, 1);
+});
+
+site.test('only a member writes to a group, and a device that connects meanwhile gets all groups', {}, async (app) => {
+  const token = await app.token('ann');
+  const groups = ['club', 'choir', 'left', 'dismissed', 'other'];
+  for (const id of groups) await app.createGroup(id, id === 'other' ? ['bo'] : ['ann', 'bo']);
+  await app.call('group/quit', { groupId: 'left', userId: 'ann' });
+  await app.call('group/dismiss', { groupId: 'dismissed', userId: 'bo' });
+  await app.createGroup('dismissed', ['bo']);
+  const write = async (id) => (await app.single(token, say(group(id), 'hello'))).code ?? 'ok';
+  const expected = ['ok', 'ok', 'not_member', 'not_member', 'not_member'];
+
+  for (const [index, id] of groups.entries()) assert.equal(await write(id), expected[index], id);
+
+  const [ann, ...outcomes] = await Promise.all([app.connectWith(token), ...groups.map(write)]);
+  assert.deepEqual(outcomes, expected);
+  for (const id of ['club', 'choir']) {
+    await app.publish('bo', group(id), `news of the ${id}`);
+    await ann.next(({ m }) => m?.content.content === `news of the ${id}`);
+  }
 });
 
 site.test('a single request replaces no session, and leaves presence as it is', {}, async (app) => {

@@ -210,6 +210,7 @@ async fn a_private_message_does_not_wait_for_all_members_of_a_large_group() {
     }
     for (number, user) in members.iter().cycle().take(MEMBERS).chain([&bo]).enumerate() {
         let open = Open {
+            groups: hongyan_core::read::NeededGroups::All,
             rights: Arc::default(),
             amendments: false,
             session: hub.next_session(),

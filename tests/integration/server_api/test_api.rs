@@ -168,6 +168,7 @@ impl TestApi {
         let session = self.hub.next_session();
         let (events, mut received) = mpsc::unbounded_channel();
         let open = Open {
+            groups: hongyan_core::read::NeededGroups::All,
             rights: Arc::default(),
             amendments: false,
             session,

@@ -337,7 +337,28 @@ impl CatchUp {
         };
         let memberships = Memberships::read(view, user, left_since)?;
 
-        let mut catch_up = Self {
+        let mut catch_up = Self::without_groups(view, user, known, cursor, start, device, limits)?;
+        catch_up.select_from_groups(view, &memberships.groups, start)?;
+        Ok((catch_up, memberships))
+    }
+
+    /// A catch-up with nothing to send, for a session that gets no entries.
+    pub(crate) fn finished(view: View<'_>, user: &UserKey, limits: GroupLimits) -> Result<Self> {
+        let cursor = Vector::clone(&view.end.vector);
+        let end = Checkpoint { seq: view.end.seq, vector: cursor.clone(), ..Checkpoint::default() };
+        Self::without_groups(view, user, view.end.vector.clone(), cursor, &end, Device::Returning, limits)
+    }
+
+    fn without_groups(
+        view: View<'_>,
+        user: &UserKey,
+        known: Arc<Vector>,
+        cursor: Vector,
+        start: &Checkpoint,
+        device: Device,
+        limits: GroupLimits,
+    ) -> Result<Self> {
+        Ok(Self {
             user: user.clone(),
             erased: view.reader(user)?.erased(),
             known,
@@ -350,9 +371,7 @@ impl CatchUp {
             gaps: Vec::new(),
             limits,
             skips_damage: false,
-        };
-        catch_up.select_from_groups(view, &memberships.groups, start)?;
-        Ok((catch_up, memberships))
+        })
     }
 
     /// What the device had when it connected.

@@ -38,14 +38,24 @@ pub struct Joined {
     pub access: Access,
 }
 
+/// The groups of its user that a session has to know.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub enum NeededGroups {
+    /// All of them. A session that gets entries needs these.
+    #[default]
+    All,
+    /// At most the group of this conversation. The session can write to no other group.
+    Only(Option<Conversation>),
+}
+
 /// The groups whose messages a user receives.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Memberships {
     /// All current groups, and some former ones.
     pub groups: Vec<Joined>,
     /// The time of the latest leave among the former groups that `groups` omits. [`Timestamp::ZERO`] if it
-    /// omits none.
-    pub others_left: Timestamp,
+    /// omits none. `None` if it may also omit current groups.
+    pub others_left: Option<Timestamp>,
 }
 
 impl Memberships {
@@ -56,7 +66,21 @@ impl Memberships {
         for page in former.chunks(ROWS) {
             groups.extend(joined(view, user, page.to_vec())?);
         }
-        Ok(Self { groups, others_left })
+        Ok(Self { groups, others_left: Some(others_left) })
+    }
+
+    /// Reads only the group of this conversation, if the user has ever been in it.
+    pub(crate) fn only(view: View<'_>, user: &UserKey, conversation: Option<Conversation>) -> Result<Self> {
+        let mut groups = Vec::new();
+        if let Some(conversation) = conversation
+            && let Some(group) = GroupKey::named_by(user, &conversation)
+        {
+            let access = access(view, &group, user.id())?;
+            if !access.changes.is_empty() {
+                groups.push(Joined { id: conversation.id(user), conversation, access });
+            }
+        }
+        Ok(Self { groups, others_left: None })
     }
 }
 

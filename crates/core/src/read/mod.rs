@@ -69,8 +69,8 @@ pub use groups::{
 pub use history::{Direction, HistoryPage, group_calls, history, replies_to};
 pub use imported::{imported, imported_anywhere, message_id};
 pub use memberships::{
-    Joined, Memberships, Named, RECENTLY_LEFT, access, as_reader, former_name, groups, groups_after,
-    has_open_history, is_banned, readable, room_access,
+    Joined, Memberships, Named, NeededGroups, RECENTLY_LEFT, access, as_reader, former_name, groups,
+    groups_after, has_open_history, is_banned, readable, room_access,
 };
 pub use penalties::{Penalties, muted_among, penalties};
 pub use receipts::{Readers, readers};

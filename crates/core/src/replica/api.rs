@@ -88,6 +88,8 @@ pub struct Open {
     pub window: u32,
     /// Whether the device gets amendments as entries.
     pub amendments: bool,
+    /// The groups that it has to know. Unless these are all, it has to stay [held](Self::HELD).
+    pub groups: crate::read::NeededGroups,
     /// What the session may do. The edge, which handles the connections of clients, has checked all rules
     /// that need no state.
     pub rights: Arc<crate::rights::Rights>,

@@ -14,7 +14,7 @@ use crate::{
     log::{Fact, FactKey, GroupKey, ItemId, Priority, Vector},
     model::{Conversation, Kind, Message, MessageId, NodeId, RecalledAs, Timestamp, UserKey},
     read::{
-        Attribute, CatchUp, Memberships, Page,
+        Attribute, CatchUp, Memberships, NeededGroups, Page,
         calls::{CallQuery, FoundCall},
         restrictions::Barriers,
     },
@@ -35,6 +35,8 @@ pub enum Query {
         issued: Timestamp,
         /// The device's cursor, if it has one.
         cursor: Option<Vector>,
+        /// See [`Open::groups`](super::Open::groups).
+        groups: NeededGroups,
         /// The time.
         now: Timestamp,
     },

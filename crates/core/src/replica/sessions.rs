@@ -194,11 +194,11 @@ impl Sessions {
         };
         self.all.insert(open.session, session);
 
-        let Open { session, user, token_issued: issued, cursor, window, .. } = open;
+        let Open { session, user, token_issued: issued, cursor, window, groups, .. } = open;
         // `resume` replaces the catch-up of a held session. A cursor that covers everything makes this first
         // one cost nothing.
         let cursor = if window == Open::HELD { Some(self.vector.clone()) } else { cursor };
-        turn.push(Effect::Read(Query::Open { session, user, issued, cursor, now: turn.now }));
+        turn.push(Effect::Read(Query::Open { session, user, issued, cursor, groups, now: turn.now }));
     }
 
     /// The rights of the calling session. `None` for the server API.

@@ -133,6 +133,7 @@ impl Node {
 
     fn open_for(&self, name: &str, session: SessionId) -> Input {
         Input::Open(Open {
+            groups: Default::default(),
             rights: Default::default(),
             amendments: true,
             session,

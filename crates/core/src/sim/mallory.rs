@@ -26,6 +26,7 @@ impl World {
         let request = |request| Input::Request(caller, user.clone(), request);
         let input = match self.rng.below(12) {
             0..3 => Input::Open(Open {
+                groups: Default::default(),
                 rights: Arc::new(Rights::new(
                     if r.is_multiple_of(3) { Policy::public() } else { Policy::default() },
                     None,

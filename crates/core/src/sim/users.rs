@@ -38,6 +38,7 @@ impl World {
         let device = &mut self.devices[at];
         device.session = Some((self.nodes[node].id, session));
         let open = Open {
+            groups: Default::default(),
             rights: Arc::default(),
             session,
             user: device.user.clone(),

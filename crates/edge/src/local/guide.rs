@@ -226,6 +226,7 @@ async fn chat(hub: &Hub, guide: &UserKey) -> anyhow::Result<()> {
     let (sender, mut events) = mpsc::channel(MAX_QUEUED_EVENTS);
     let session = hub.next_session();
     let open = Open {
+        groups: hongyan_core::read::NeededGroups::All,
         rights: Arc::default(),
         amendments: false,
         session,

@@ -81,6 +81,8 @@ pub struct SingleRequest {
     pub device: DeviceId,
     /// The app that a `push_unregister` names instead of a token. Empty if it names none.
     pub app: String,
+    /// The groups of its user that it concerns.
+    pub groups: hongyan_core::read::NeededGroups,
 }
 
 /// A frame, or the error that is its response.

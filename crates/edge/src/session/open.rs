@@ -14,6 +14,7 @@ use hongyan_core::{
     account::{self, Denied},
     log::Vector,
     model::{Timestamp, UserKey},
+    read::NeededGroups,
     replica::{Input, Open},
     rights::{Action, Rule},
     token::{PushLifetime, TokenError},
@@ -80,7 +81,7 @@ pub async fn open_with(
     if transport == Transport::WebSocket {
         session.state.lock().first_requests = hello.requests;
     }
-    begin(session, hello.cursor).await
+    begin(session, hello.cursor, NeededGroups::All).await
 }
 
 /// Opens the session that serves a single request. `tap` gets its frames.
@@ -109,7 +110,7 @@ pub(crate) async fn open_single(
         group_changes: false,
         permissions: false,
     };
-    begin(Session::new(edge, client, login, Some(tap)), None).await
+    begin(Session::new(edge, client, login, Some(tap)), None, single.groups.clone()).await
 }
 
 /// Verifies a token. Returns its user, and what follows from it for a session.
@@ -136,7 +137,11 @@ async fn log_in(edge: &Edge, token: &str) -> Result<(UserKey, Login), ClientErro
 }
 
 /// Admits a new session, and passes it to the state machine. `cursor` says what its device has.
-async fn begin(session: Arc<Session>, cursor: Option<Vector>) -> Result<Arc<Session>, ClientError> {
+async fn begin(
+    session: Arc<Session>,
+    cursor: Option<Vector>,
+    groups: NeededGroups,
+) -> Result<Arc<Session>, ClientError> {
     register(&session)?;
 
     // If the client disconnects while `open` waits for the full queue, this future is dropped, and the guard
@@ -162,6 +167,7 @@ async fn begin(session: Arc<Session>, cursor: Option<Vector>) -> Result<Arc<Sess
         cursor,
         window: if session.tap.is_some() { Open::HELD } else { client.window },
         amendments: client.amendments,
+        groups,
         rights: session.login.rights.clone(),
     };
     let opened = session.edge.hub.open(open, session.clone()).await;

@@ -105,6 +105,7 @@ fn a_failed_read_never_looks_like_the_end_of_the_data() {
             }
         });
         let query = Query::Open {
+            groups: Default::default(),
             session,
             user: bo.clone(),
             issued: Timestamp::ZERO,

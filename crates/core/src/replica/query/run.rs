@@ -11,7 +11,7 @@ use crate::{
     log::{Amended, ConversationSetting, Fact, FactKey, FactValue, GroupKey, GroupSetting, Vector},
     model::{Conversation, ConversationId, Flags, Kind, MessageId, Timestamp, UserId, UserKey},
     read::{
-        self, Attribute, CatchUp, GroupLimits, Page, View,
+        self, Attribute, CatchUp, GroupLimits, Memberships, NeededGroups, Page, View,
         calls::CallQuery,
         permissions::{Audience, blocker_in_audience},
         restrictions::{Barriers, Sender},
@@ -36,8 +36,8 @@ impl Query {
     #[must_use]
     pub fn run(self, view: View<'_>, limits: GroupLimits) -> Found {
         match self {
-            Self::Open { session, user, issued, cursor, now } => {
-                Found::Open(session, open(view, &user, issued, cursor, now, limits))
+            Self::Open { session, user, issued, cursor, groups, now } => {
+                Found::Open(session, open(view, &user, issued, (cursor, groups), now, limits))
             }
             Self::Page { session, from, limit, bytes } => {
                 Found::Page(session, page(view, from, limit, bytes, limits))
@@ -75,7 +75,7 @@ fn open(
     view: View<'_>,
     user: &UserKey,
     issued: Timestamp,
-    cursor: Option<Vector>,
+    (cursor, groups): (Option<Vector>, NeededGroups),
     now: Timestamp,
     limits: GroupLimits,
 ) -> Result<Admission> {
@@ -88,7 +88,12 @@ fn open(
     let name = texts.next().flatten().unwrap_or_default();
     let portrait = texts.next().flatten().unwrap_or_default();
 
-    let (catch_up, why, groups) = CatchUp::begin_with_groups(view, user, cursor, now, limits)?;
+    let (catch_up, why, groups) = match groups {
+        NeededGroups::All => CatchUp::begin_with_groups(view, user, cursor, now, limits)?,
+        NeededGroups::Only(conversation) => {
+            (CatchUp::finished(view, user, limits)?, None, Memberships::only(view, user, conversation)?)
+        }
+    };
     let marked_unread = read::conversations_with(view, user, ConversationSetting::MarkedUnread)?;
     Ok(Ok(Box::new(Opened { welcome: Welcome { name, portrait, why }, groups, catch_up, marked_unread })))
 }

@@ -5,7 +5,7 @@
 //!
 //! Joins and leaves can arrive in any order, and their times decide who is a member. The cache has all
 //! current groups, but only the most recently left ones. `others_left` is the time up to which leaves may be
-//! missing.
+//! missing. While the user only makes single requests, the cache has just the groups that these name.
 
 use crate::{
     access::{Access, Reader},
@@ -38,7 +38,7 @@ pub(in crate::replica) struct User {
     pub erased: Option<Timestamp>,
     /// The current groups, and those that the user has left recently.
     pub groups: Map<ConversationId, Access>,
-    /// The user has left all groups that are not in `groups` at or before this time. `None` until the groups
+    /// The user has left all groups that are not in `groups` at or before this time. `None` until all groups
     /// have been read.
     others_left: Option<Timestamp>,
     /// The number of former groups that were added to `groups` since the oldest ones were removed.
@@ -100,11 +100,16 @@ impl User {
     /// Adds the groups that were read from the store. Returns `false` if the cache may be wrong, see
     /// [`Self::change`].
     pub fn load(&mut self, read: &Memberships) -> bool {
-        // Joins can have been cached while the first read was running. They get the check of `change` now.
-        let is_old_join = |(at, joined)| joined && at <= read.others_left;
+        // Joins can have been cached before the first read of all groups. Those of groups that it omits get the
+        // check of `change` now.
+        let has_old_join = |access: &Access| {
+            access.changes.iter().any(|(at, joined)| joined && Some(at) <= read.others_left)
+        };
+        let is_omitted = |id: &ConversationId| read.groups.iter().all(|group| group.id != *id);
         let is_cache_valid = self.others_left.is_some()
-            || !self.groups.values().flat_map(|access| access.changes.iter()).any(is_old_join);
-        self.others_left.get_or_insert(read.others_left);
+            || !self.groups.iter().any(|(id, access)| has_old_join(access) && is_omitted(id));
+
+        self.others_left = self.others_left.or(read.others_left);
         for group in &read.groups {
             self.groups.entry(group.id).or_default().merge(&group.access);
             self.former_groups_added += usize::from(group.access.left().is_some());

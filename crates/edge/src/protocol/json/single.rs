@@ -2,12 +2,15 @@
 
 use super::decode::split;
 use crate::protocol::{
-    ClientFrame, ClientRequest, InvalidFrame, PushRequest, SingleRequest,
+    ClientFrame, ClientRequest, GroupRequest, InvalidFrame, PushRequest, SingleRequest,
     errors::{ClientError, Code},
     fields::Fields,
-    requests,
+    requests, values,
 };
-use hongyan_core::model::{DeviceId, check_id};
+use hongyan_core::{
+    model::{DeviceId, check_id},
+    read::NeededGroups,
+};
 use hongyan_interfaces::push::Removal;
 
 /// Decodes the body of a single request. The content of a chat message can have up to `max_content` bytes.
@@ -31,13 +34,22 @@ fn single(frame: &Fields<'_>, max_content: usize) -> Result<SingleRequest, Clien
         ClientFrame::Request(r, request) if !request.needs_session() => {
             let device = device(frame, &request)?;
             let app = if t == "push_unregister" { frame.text("app")?.to_string() } else { String::new() };
-            Ok(SingleRequest { r, request, device, app })
+            let groups = needed_groups(frame, &request);
+            Ok(SingleRequest { r, request, device, app, groups })
         }
         ClientFrame::Request(..)
         | ClientFrame::Ack(_)
         | ClientFrame::Ping(_)
         | ClientFrame::Bye
         | ClientFrame::Visibility(..) => Err(refusal()),
+    }
+}
+
+/// A request can write only to the conversation that it names. A join has to count the user's groups.
+fn needed_groups(frame: &Fields<'_>, request: &ClientRequest) -> NeededGroups {
+    match request {
+        ClientRequest::Groups(GroupRequest::Create { .. } | GroupRequest::Add { .. }) => NeededGroups::All,
+        _ => NeededGroups::Only(values::conversation(frame).ok()),
     }
 }
 
