@@ -70,8 +70,12 @@ for (const [method, load] of [
   test(`an answer of ${method} that is older than a confirmed read mark is requested again`, async (t) => {
     const [reader, writer] = [await pageOf(t, `${method}-reader`), await pageOf(t, `${method}-writer`)];
     const key = `1:${method}-writer`;
+    const loadOne = t.mock.method(reader.chat.list, 'loadOne');
     const { id } = await writer.client.send(text('Hello', `${method}-reader`));
-    await until(() => reader.store.unread === 1);
+    // The page requests the new conversation by itself. That answer must not be the old one.
+    await until(() => loadOne.mock.callCount() > 0);
+    await Promise.all(loadOne.mock.calls.map(({ result }) => result));
+    assert.equal(reader.store.unread, 1);
     const entry = await reader.client.conversation(1, `${method}-writer`, { preview: true });
 
     const answer = Promise.withResolvers();
