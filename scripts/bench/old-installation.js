@@ -13,8 +13,8 @@
  * message ends the benchmark. The node has a lower priority than this script, so that the latency is that of the node.
  * The job `new node` stores its data in TMPDIR. Give it a disk of its own, because its writes delay the fsyncs of the
  * measured node. `--derive` then damages a derived table, and measures its repair. Figures are the minimum, median and
- * maximum of `--rounds`, and the ratio of the median to that of the first size. `--baseline` first measures another
- * program, which needs its own `hongyan-fill`. The ratios are then to that program.
+ * maximum of `--rounds`, and the ratio of the median to that of the first size. With `--baseline`, the script first
+ * measures that program, and divides by its figures instead. It needs its own `hongyan-fill` beside it.
  */
 
 import { resolve } from 'node:path';

@@ -72,7 +72,7 @@ for (const [method, load] of [
     const key = `1:${method}-writer`;
     const loadOne = t.mock.method(reader.chat.list, 'loadOne');
     const { id } = await writer.client.send(text('Hello', `${method}-reader`));
-    // The page requests the new conversation by itself. That answer must not be the old one.
+    // The page loads a new conversation by itself. Wait for that request, or it would race with the one below.
     await until(() => loadOne.mock.callCount() > 0);
     await Promise.all(loadOne.mock.calls.map(({ result }) => result));
     assert.equal(reader.store.unread, 1);

@@ -21,8 +21,8 @@ impl Flags {
     pub const STORED: Self = Self(2);
     /// Reaches connected sessions only and is never stored.
     pub const STATUS: Self = Self(4);
-    /// Only in a [row](crate::store::Row): its item is the record of a call, or rings a user into one. The
-    /// bit of [`Self::STATUS`] is free there, because status messages have no rows.
+    /// The item is the record of a call, or rings a user into a call. Only [rows](crate::store::Row) have
+    /// this flag. It shares its bit with [`Self::STATUS`], because status messages have no rows.
     pub const CALL: Self = Self::STATUS;
     /// Mentions somebody.
     pub const MENTIONED: Self = Self(8);

@@ -69,7 +69,7 @@ impl Memberships {
         Ok(Self { groups, others_left: Some(others_left) })
     }
 
-    /// Reads only the group of this conversation, if the user has ever been in it.
+    /// Reads the user's membership in one group. The result is empty if the user was never a member.
     pub(crate) fn only(view: View<'_>, user: &UserKey, conversation: Option<Conversation>) -> Result<Self> {
         let mut groups = Vec::new();
         if let Some(conversation) = conversation

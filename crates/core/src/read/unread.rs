@@ -10,8 +10,8 @@
 //!
 //! A message with several copies counts once. The record of a call counts only for a user whom it
 //! [awaits](crate::calls::Call::awaits). Its row has a flag, so no other message has to be loaded for that.
-//! A [ring](crate::calls::Ring) into a running group call makes the record unread again. It is found by its
-//! second row, which has the same flag.
+//! A [ring](crate::calls::Ring) into a running group call makes the record unread again. The ring has a
+//! second row with the same flag.
 
 use super::{
     View,

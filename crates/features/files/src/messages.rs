@@ -211,7 +211,7 @@ impl Files {
 
     async fn scan_uses(&self) -> Result<()> {
         self.wait_for_index().await?;
-        // This scan also serves the requests up to now. At a start, each source makes one.
+        // Drop a pending request, because this scan covers it. Several tasks request a scan at a start.
         let _ = self.scan_request.notified().now_or_never();
 
         // The copies of one file are spread over all pages, so the reviews come last.

@@ -15,7 +15,7 @@
  * @property {number} [calls] the number of calls in a round
  * @property {boolean} [once] whether it is called only once, without a warm-up
  * @property {number} [lag] how long the node can wait before it begins the background work of a call, ms
- * @property {number} [preparationLag] the same for the background work of `setUp` and `prepare`
+ * @property {number} [preparationLag] how long it can wait after `setUp` and `prepare`, ms
  */
 
 /**

@@ -100,8 +100,8 @@ impl User {
     /// Adds the groups that were read from the store. Returns `false` if the cache may be wrong, see
     /// [`Self::change`].
     pub fn load(&mut self, read: &Memberships) -> bool {
-        // Joins can have been cached before the first read of all groups. Those of groups that it omits get the
-        // check of `change` now.
+        // The cache can have joins from before this read. An old join is unreliable if the read omits its
+        // group, because the user may have left that group since.
         let has_old_join = |access: &Access| {
             access.changes.iter().any(|(at, joined)| joined && Some(at) <= read.others_left)
         };
